@@ -14,13 +14,11 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The ACLs by resource and principal, so that a decision looks at few of them. Immutable; a change
- * shares the rest.
- *
- * @param rules the rules of each principal for each pattern
- * @param patterns the number of rules for each pattern
- * @param prefixLengths for each type of resource, the number of prefixed rules by the prefix's
- *     length
+ * An index of the ACLs by resource pattern and principal, so that an authorization reads only a few
+ * of them. Immutable; a changed copy shares the unchanged parts.
+ * @param rules the ACLs of each principal for each pattern
+ * @param patterns the number of ACLs for each pattern
+ * @param prefixLengths for each resource type, the number of prefixed ACLs by the prefix's length
  */
 public record AclIndex(
     PMap<Key, PMap<Uuid, AclBinding>> rules,
@@ -31,7 +29,7 @@ public record AclIndex(
 
   private static final PMap<Uuid, AclBinding> NONE = HashTreePMap.empty();
 
-  /** Rules that are looked up together. */
+  /** The resource pattern and principal under which ACLs are looked up. */
   private record Key(ResourcePattern pattern, String principal) {}
 
   AclIndex plus(Uuid id, AclBinding rule) {
@@ -72,7 +70,10 @@ public record AclIndex(
         : prefixLengths.plus(pattern.resourceType(), after);
   }
 
-  /** The patterns that fit a resource and have rules for any principal. */
+  /**
+   * Returns the literal, wildcard and prefixed patterns that match a resource and have an ACL for
+   * any principal.
+   */
   public List<ResourcePattern> patternsOf(ResourceType type, String name) {
     List<ResourcePattern> found = new ArrayList<>(2);
     Consumer<ResourcePattern> add =
@@ -96,7 +97,9 @@ public record AclIndex(
     return found;
   }
 
-  /** The rules for one principal, as the rules write it. */
+  /**
+   * Returns the ACLs with exactly this pattern and principal. A wildcard principal is not expanded.
+   */
   public Collection<AclBinding> rules(ResourcePattern pattern, String principal) {
     @Nullable PMap<Uuid, AclBinding> found = rules.get(new Key(pattern, principal));
     return found == null ? List.of() : found.values();

@@ -6,31 +6,47 @@ import io.barnabas.metadata.BalancerImage.Silence;
 import java.util.List;
 import java.util.Optional;
 
-/** A change of the {@link BalancerImage}. Written from {@link ReleaseLevels#BALANCER} on. */
+/**
+ * A change of the balancer's part of the cluster metadata, the {@link BalancerImage}. Written from
+ * feature level {@link ReleaseLevels#BALANCER} on.
+ */
 public sealed interface BalancerChange {
-  /** A mark is set or cleared. */
+  /** Sets or clears a balancer mark, such as "paused" or "in maintenance". */
   record Marked(Mark mark, boolean isSet) implements BalancerChange {}
 
-  /** A partition is pinned to the replicas that it has or is getting, or it is released. */
+  /**
+   * Pins a partition to the replicas that it has or is getting, so that the balancer leaves it
+   * there, or unpins it.
+   */
   record Pinned(PartitionId id, boolean isPinned) implements BalancerChange {}
 
-  /** Healing takes a pinned partition away from these replicas, to which it is to return. */
+  /**
+   * Records the replicas to which a pinned partition must return after the balancer has moved it to
+   * replace a lost replica.
+   */
   record Displaced(PartitionId id, List<Integer> replicas) implements BalancerChange {
     public Displaced {
       replicas = List.copyOf(replicas);
     }
   }
 
-  /** A voter has fallen silent, or is silent no longer if empty. */
+  /**
+   * Records since when a voter has not responded. An empty value records that it responds again.
+   */
   record VoterSilent(int node, Optional<Silence> silence) implements BalancerChange {}
 
-  /** A partition has this move from now on, or none if empty. */
+  /** Sets a partition's queued or running move. An empty value removes the move. */
   record MoveChanged(PartitionId id, Optional<ManagedMove> move) implements BalancerChange {}
 
-  /** The balancer holds still for this cause, or no longer does if empty. */
+  /**
+   * Records the cause that keeps the balancer from starting moves. An empty value ends the stall.
+   */
   record Stalled(Optional<Cause> cause) implements BalancerChange {}
 
-  /** A partition's move has ended, or will not begin. */
+  /**
+   * Returns the change that removes a partition's move, because the move has ended or will not
+   * begin.
+   */
   static BalancerChange dropped(PartitionId id) {
     return new MoveChanged(id, Optional.empty());
   }
@@ -39,7 +55,10 @@ public sealed interface BalancerChange {
     return new MetadataRecord.BalancerChanged(this);
   }
 
-  /** Whether only nodes of {@link ReleaseLevels#BALANCER_MEMORY} can read it. */
+  /**
+   * Returns whether this change may be written only from feature level {@link
+   * ReleaseLevels#BALANCER_MEMORY} on, because older nodes cannot read it.
+   */
   default boolean needsMemory() {
     return switch (this) {
       case Displaced _, VoterSilent _ -> true;
@@ -51,7 +70,9 @@ public sealed interface BalancerChange {
     };
   }
 
-  /** Writes the fields, after a number for the type. These numbers are never reused. */
+  /**
+   * Serializes this change as a type number followed by its fields. Type numbers are never reused.
+   */
   @SuppressWarnings("EnumOrdinal") // A test pins the ordinals.
   default void write(RecordOutput out) {
     switch (this) {
@@ -97,9 +118,8 @@ public sealed interface BalancerChange {
   }
 
   /**
-   * Reads what {@link #write} wrote.
-   *
-   * @throws IllegalArgumentException if this release does not know the type
+   * Deserializes a balancer change that {@link #write} wrote.
+   * @throws IllegalArgumentException if this release does not know its type
    */
   static BalancerChange read(RecordInput in) {
     int type = in.count();

@@ -12,16 +12,15 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The balancer's part of the cluster metadata. It has all that a new active controller needs to go
- * on, and all that leaders need to throttle their copies.
- *
+ * The balancer's part of the cluster metadata. It has everything that a new active controller needs
+ * to continue the balancer's work, and that leaders need to throttle the copying.
  * @param queued the moves that have not begun
- * @param running the moves that have; a partition has at most one move of either kind
- * @param pinned the partitions that an operator has placed. They move by themselves only to replace
- *     a lost replica, and back. Each has the operator's replicas if healing has changed them, and
- *     otherwise an empty list
- * @param silentVoters by node
- * @param stall why the balancer does not do what is left to do
+ * @param running the moves that have begun; a partition has at most one move, queued or running
+ * @param pinned the partitions that an operator has placed. The balancer moves them only to replace
+ * a lost replica, and back. The value is the operator's replicas if such a replacement has changed
+ * them, and otherwise an empty list
+ * @param silentVoters the voters that do not respond, by node ID
+ * @param stall why the balancer is not doing its remaining work; empty if nothing blocks it
  */
 public record BalancerImage(
     PSortedSet<Mark> marks,
@@ -39,7 +38,10 @@ public record BalancerImage(
           TreePMap.empty(),
           Optional.empty());
 
-  /** A partition of one incarnation of a topic. */
+  /**
+   * Identifies a partition by its topic's ID, so that a recreated topic of the same name has
+   * different partitions.
+   */
   public record PartitionId(Uuid topicId, int partition) implements Comparable<PartitionId> {
     @Override
     public int compareTo(PartitionId other) {
@@ -49,19 +51,21 @@ public record BalancerImage(
   }
 
   /**
-   * A voter's silence. It has ended if the voter is registered with another incarnation.
-   *
+   * The period since which a voter has not responded. It has ended if the voter is registered with
+   * another incarnation ID.
    * @param sinceMs in milliseconds since 1970-01-01 UTC
    */
   public record Silence(Uuid incarnation, long sinceMs) {}
 
   /**
-   * Something that holds for the cluster or for a node.
-   *
-   * @param node {@link Cause#NO_NODE} for the cluster
+   * A flag of the balancer on the cluster or on one node, such as "paused" or "in maintenance".
+   * @param node the node's ID, or {@link Cause#NO_NODE} for the whole cluster
    */
   public record Mark(Kind kind, int node) implements Comparable<Mark> {
-    /** The cluster was bootstrapped without a balancer, so that only proposes by default. */
+    /**
+     * Marks a cluster that was bootstrapped by a release without a balancer. By default the
+     * balancer then only proposes moves.
+     */
     public static final Mark UPGRADED = new Mark(Kind.UPGRADED, Cause.NO_NODE);
 
     public static final Mark PAUSED = new Mark(Kind.PAUSED, Cause.NO_NODE);
@@ -69,25 +73,36 @@ public record BalancerImage(
     private static final Comparator<Mark> ORDER =
         Comparator.comparing(Mark::kind).thenComparingInt(Mark::node);
 
-    /** The ordinals are stored, so new kinds go to the end. */
+    /**
+     * The kinds of balancer marks. The ordinals are stored, so new kinds must be added at the end.
+     */
     public enum Kind {
       UPGRADED,
-      /** No move begins. */
+      /** The balancer is paused, so no move begins. */
       PAUSED,
       /**
-       * The node leads only where no other can, and keeps its replicas and its place among the
-       * voters however long it is down.
+       * The node is in maintenance: it leads a partition only if no other replica can, and keeps
+       * its replicas and its place among the voters however long it is down.
        */
       MAINTENANCE,
-      /** The broker is new, or has had its replicas replaced, and is to get its share. */
+      /**
+       * The broker is new, or its replicas were replaced, and the balancer is to move its share of
+       * replicas onto it.
+       */
       FILLING,
-      /** The voter is lost. It is removed, and another controller takes its place. */
+      /**
+       * The voter is considered lost. It is being removed from the quorum and replaced by another
+       * controller.
+       */
       VOTER_LOST,
-      /** The controller that takes that place. */
+      /** The controller has been chosen to replace a lost voter. */
       VOTER_CHOSEN,
-      /** The controller is to be a voter, in place of an interim one. */
+      /** The controller is to become a voter, in place of an interim voter. */
       VOTER_DUE,
-      /** The voter gives up its place when one that is due has joined. */
+      /**
+       * The voter is a temporary one, which is removed once a controller that is due to become a
+       * voter has joined.
+       */
       VOTER_INTERIM
     }
 
@@ -101,7 +116,7 @@ public record BalancerImage(
     return !marks.isEmpty() && marks.contains(new Mark(kind, node));
   }
 
-  /** The nodes with a mark, by id. */
+  /** Returns the IDs of the nodes that have a mark of this kind, in ascending order. */
   public List<Integer> marked(Mark.Kind kind) {
     return marks.stream().filter(mark -> mark.kind() == kind).map(Mark::node).toList();
   }
@@ -114,12 +129,15 @@ public record BalancerImage(
     return !queued.isEmpty() || !running.isEmpty();
   }
 
-  /** A partition's move, whether it has begun or not. */
+  /** Returns a partition's running or queued move; empty if it has none. */
   public Optional<ManagedMove> move(PartitionId id) {
     return Optional.ofNullable(running.get(id)).or(() -> Optional.ofNullable(queued.get(id)));
   }
 
-  /** The record that sets or clears a mark; none if it is like that already. */
+  /**
+   * Returns the metadata record that sets or clears a mark, or no record if the mark is already in
+   * that state.
+   */
   public Stream<MetadataRecord> marking(Mark mark, boolean isSet) {
     return marks.contains(mark) == isSet
         ? Stream.empty()
@@ -127,7 +145,8 @@ public record BalancerImage(
   }
 
   /**
-   * The record that pins a partition where it is, or releases it; none if it is like that already.
+   * Returns the metadata record that pins a partition to its current replicas or unpins it, or no
+   * record if nothing would change.
    */
   public Stream<MetadataRecord> pinning(PartitionId id, boolean isPinned) {
     return (isPinned ? List.of().equals(pinned.get(id)) : !pinned.containsKey(id))
@@ -186,7 +205,10 @@ public record BalancerImage(
         .map(silence -> new BalancerChange.VoterSilent(node, Optional.of(silence)));
   }
 
-  /** What a snapshot has for the subject of a change; empty if it has none. */
+  /**
+   * Returns the change that a snapshot would contain for the mark, pin, move or other item that the
+   * given change affects; empty if the item does not exist.
+   */
   Optional<BalancerChange> present(BalancerChange about) {
     return switch (about) {
       case BalancerChange.Marked(Mark mark, _) ->
@@ -200,7 +222,7 @@ public record BalancerImage(
     };
   }
 
-  /** The changes that remove all about a topic. */
+  /** Returns the changes that remove all pins and moves of a topic. */
   List<BalancerChange> forgetting(Uuid topicId) {
     PartitionId first = new PartitionId(topicId, 0);
     PartitionId last = new PartitionId(topicId, Integer.MAX_VALUE);
@@ -215,7 +237,7 @@ public record BalancerImage(
     return changes;
   }
 
-  /** The changes that lead to this from nothing, always in the same order. */
+  /** Returns the changes that rebuild this image from an empty one, always in the same order. */
   List<BalancerChange> changes() {
     List<BalancerChange> changes = new ArrayList<>();
     marks.forEach(mark -> changes.add(new BalancerChange.Marked(mark, true)));

@@ -12,31 +12,37 @@ import java.util.List;
 public record Cause(Type type, int node, int durationMs, int lagOffsets) {
   public static final int NO_NODE = -1;
 
-  /** The cause of a record that was stored without one. */
+  /** The placeholder cause of a metadata record that was stored without a cause. */
   public static final Cause UNRECORDED = of(Type.UNRECORDED);
 
   private static final List<Type> TYPES = List.of(Type.values());
 
-  /** The types of causes. Their ordinals are stored, so new ones go to the end. */
+  /** The types of causes. Their ordinals are stored, so new types must be added at the end. */
   public enum Type {
-    /** Below {@link ReleaseLevels#HISTORY}, only the active controller knows causes. */
+    /**
+     * No cause was stored. Below feature level {@link ReleaseLevels#HISTORY}, only the active
+     * controller knows causes.
+     */
     UNRECORDED,
     CREATED,
     /** A node that the cluster did not know has started. */
     FIRST_START,
-    /** A node has started again. In a cluster, it had stopped cleanly. */
+    /** A node has restarted. If it is part of a cluster, its previous shutdown was clean. */
     RESTART,
     /** A broker has started again after an unclean shutdown. */
     CRASH,
     /** A broker has started with an empty disk, or with older files than it had. */
     OLD_FILES,
     CONTROLLED_SHUTDOWN,
-    /** A broker's connection to the active controller was closed, and its address refused one. */
+    /**
+     * A broker's connection to the active controller was closed, and its address then refused a new
+     * connection.
+     */
     CONNECTION_LOST,
     /** A new active controller found nothing listening at a broker's address. */
     CONNECTION_REFUSED,
     SESSION_TIMEOUT,
-    /** A fenced broker has the newest metadata, and asks to serve. */
+    /** A fenced broker has caught up with the metadata, and asks in a heartbeat to be unfenced. */
     HEARTBEAT,
     /** The broker had been fenced before this change. */
     FENCED,
@@ -47,7 +53,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     DISK_RESPONDS,
     DISK_FREED,
     REPLICA_CORRUPT,
-    /** A replica can lead again. */
+    /** A replica that was unavailable can lead again. */
     REPLICA_RETURNED,
     PREFERRED_AUTOMATIC,
     PREFERRED_REQUESTED,
@@ -61,12 +67,15 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     FOLLOWER_SILENT,
     /** A follower fetches, but does not reach the log end offset. */
     FOLLOWER_SLOW,
-    /** A follower fetches the same records again and again without storing them. */
+    /** A follower fetches the same records repeatedly without storing them. */
     FOLLOWER_STUCK,
     FOLLOWER_CAUGHT_UP,
     /** A leader proposed an ISR without naming a cause, as leaders of earlier releases do. */
     LEADER_PROPOSAL,
-    /** The replicas are compared, because none is known to have all acknowledged records. */
+    /**
+     * The replicas' logs are compared, as after a restore, because no replica is known to have all
+     * acknowledged records.
+     */
     RESTORE,
     /** The quorum was bootstrapped again from one node's metadata. */
     REBOOTSTRAP,
@@ -79,43 +88,46 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     BROKER_LOST,
     /** A move replaces a replica whose log directory has been gone for too long. */
     DISK_LOST,
-    /** The cluster has brokers enough for more replicas of an internal topic. */
+    /** An internal topic gets more replicas, because the cluster now has enough brokers. */
     TOO_FEW_REPLICAS,
     RACK_SPREAD,
     DISK_USAGE,
-    /** A move gives a new broker its share. */
+    /** A move gives a new broker its share of replicas or leaders. */
     BROKER_FILL,
     BALANCE_REQUESTED,
     REMOVAL_REQUESTED,
     REPLICAS_REQUESTED,
-    /** A move was given up, because its target is lost or full. */
+    /** A move was cancelled because its target broker is lost or full. */
     TARGET_LOST,
     MOVES_CANCELLED,
     BALANCER_PAUSED,
     BALANCER_RESUMED,
-    /** There is work for the balancer, but {@code balancer.mode} lets it only propose. */
+    /** The balancer has moves to make, but {@code balancer.mode} allows it only to propose them. */
     ONLY_PROPOSED,
-    /** Several brokers are away, and these are a third of all or more. */
+    /** The balancer is stalled because several brokers, at least a third of all, are down. */
     BROKERS_AWAY,
     UPGRADE_UNDER_WAY,
-    /** Moves wait for a broker that is away, or in maintenance. */
+    /** Moves wait for a broker that is down, full or in maintenance. */
     BROKER_AWAITED,
     /** Moves wait for partitions that have no leader. */
     LEADER_AWAITED,
     /** A lost replica cannot be replaced, because no other broker can take it. */
     NO_TARGET,
     /**
-     * A disk cannot be drained: no other has space, or it is full of what may not move. Without a
-     * node: racks or pins lack the space.
+     * A full disk cannot be relieved: no other disk has space, or its replicas may not be moved. If
+     * the cause names no node, moves for rack spread or pins lack the space.
      */
     NO_DISK_SPACE,
-    /** A voter has been away for too long, and another controller takes its place. */
+    /** A voter has been down for too long, and another controller replaces it. */
     VOTER_LOST,
     STALL_ENDED,
     /** A mirror has raised the leader epoch. */
     MIRROR,
     TIERING_DISABLED,
-    /** A move takes a healed partition back to the replicas of its pin. */
+    /**
+     * A move returns a pinned partition to the operator's chosen replicas, after a lost replica had
+     * been replaced.
+     */
     PIN_RESTORED,
     /** The controller has compared the logs after a crash, or after a follower proved a loss. */
     LOGS_COMPARED,
@@ -138,7 +150,10 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     return new Cause(type, node, 0, 0);
   }
 
-  /** Limits the numbers to what can be stored. */
+  /**
+   * Creates a cause, clamping the duration and the lag to the non-negative int range that is
+   * stored.
+   */
   public static Cause of(Type type, int node, long durationMs, long lagOffsets) {
     return new Cause(
         type,
@@ -147,7 +162,10 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
         Math.clamp(lagOffsets, 0, Integer.MAX_VALUE));
   }
 
-  /** Whether this can take a leadership or a place in the ISR from its node, or from all nodes. */
+  /**
+   * Returns whether this cause can make its node, or all nodes, lose a leadership or a place in the
+   * ISR.
+   */
   public boolean isLoss() {
     return switch (type) {
       case RESTART,
@@ -174,7 +192,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     };
   }
 
-  /** The cause as a clause that follows "because". */
+  /** Returns the cause as an English clause that can follow "because". */
   public String inWords() {
     String broker = "broker " + node;
     return switch (type) {
@@ -272,9 +290,8 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
   }
 
   /**
-   * Reads what {@link #write} wrote.
-   *
-   * @throws IllegalArgumentException if this release does not know the type
+   * Deserializes a cause that {@link #write} wrote.
+   * @throws IllegalArgumentException if this release does not know its type
    */
   public static Cause read(RecordInput in) {
     return new Cause(in.constant(TYPES), in.count() - 1, in.count(), in.count());

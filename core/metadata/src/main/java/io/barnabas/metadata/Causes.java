@@ -5,12 +5,11 @@ import java.util.List;
 /**
  * Why a partition changed. One change can have several causes, such as two brokers that are fenced
  * together.
- *
- * @param general the cause of all that has none of its own
- * @param ofReplicas why single replicas lost their leadership, left the ISR or joined it
+ * @param general the cause of every part of the change that has no replica-specific cause
+ * @param ofReplicas why individual replicas lost their leadership, left the ISR or joined it
  */
 public record Causes(Cause general, List<Cause> ofReplicas) {
-  /** The causes of a record that was stored without any. */
+  /** The placeholder for a metadata record that was stored without causes. */
   public static final Causes UNRECORDED = of(Cause.UNRECORDED);
 
   public Causes {
@@ -29,7 +28,10 @@ public record Causes(Cause general, List<Cause> ofReplicas) {
     return of(Cause.of(type, node));
   }
 
-  /** The cause of what happened to a replica. */
+  /**
+   * Returns the cause of what happened to a replica: its specific cause if there is one, and
+   * otherwise the general one.
+   */
   public Cause about(int replica) {
     for (Cause each : ofReplicas) {
       if (each.node() == replica) {

@@ -11,18 +11,18 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * All that the cluster has agreed on, at one version. Immutable, and cheap to change: a new image
- * shares its unchanged parts with the old one.
- *
- * @param version how many batches of metadata records were applied
+ * The whole cluster metadata at one version. Immutable, and cheap to change: a new image shares its
+ * unchanged parts with the old one.
+ * @param version the number of batches of metadata records that have been applied
  * @param deletedTopics the IDs of the last {@link #MAX_DELETED_TOPICS} deleted topics, the oldest
- *     first. They tell a returning broker that it may delete its replicas of them
- * @param lastBrokerEpoch the highest that any broker had, so that no epoch is given out twice
- * @param controllers the nodes that may decide
- * @param activeController which of them decided last
- * @param nextProducerId the first producer id not given out yet
- * @param digest of all of this but the version: two images are equal if and, but for one chance in
- *     2^64, only if their digests are, on whatever node and in whatever release
+ * first. They tell a returning broker that it may delete its replicas of them
+ * @param lastBrokerEpoch the highest epoch that any broker has had, so that no epoch is assigned
+ * twice
+ * @param controllers the registered nodes that may become the active controller
+ * @param activeController the controller that decided last
+ * @param nextProducerId the first producer ID that has not been allocated
+ * @param digest a hash of everything but the version. Equal content has equal digests on every node
+ * and in every release, and different content collides with a probability of 2^-64
  */
 public record ClusterImage(
     long version,
@@ -43,23 +43,28 @@ public record ClusterImage(
     long digest) {
 
   /**
-   * The controller that decides.
-   *
-   * @param id the node, -1 before the first
-   * @param epoch the quorum's; only grows
+   * Identifies the active controller.
+   * @param id its node ID; -1 before the first controller has become active
+   * @param epoch the quorum's epoch in which it became active, which only grows
    */
   public record ActiveController(int id, int epoch) {
-    /** Before the first controller has decided anything. */
+    /** The placeholder for the active controller before any controller has become active. */
     public static final ActiveController NONE = new ActiveController(-1, 0);
   }
 
-  /** All nodes must forget the same IDs, so a release cannot change this without a new level. */
+  /**
+   * How many IDs of deleted topics the image remembers. All nodes must forget the same IDs, so a
+   * release cannot change this without a new feature level.
+   */
   static final int MAX_DELETED_TOPICS = 5_000;
 
-  /** In which format {@link #digest} is; only digests of one format can be compared. */
+  /**
+   * The version of the algorithm that computes the image's {@link #digest}. Only digests of the
+   * same format can be compared.
+   */
   public static final byte DIGEST_FORMAT = ImageDigest.FORMAT;
 
-  /** The image of a cluster to which nothing has happened yet. */
+  /** Returns the image of a new cluster, at version 0 and without any metadata. */
   public static ClusterImage empty(String clusterId) {
     ClusterImage nothing =
         new ClusterImage(
@@ -82,7 +87,7 @@ public record ClusterImage(
     return new ImageChange(nothing, ImageDigest.of(nothing)).result(0);
   }
 
-  /** The same under another version. */
+  /** Returns a copy of this image with another version number. */
   public ClusterImage atVersion(long other) {
     return new ImageChange(this, digest).result(other);
   }
@@ -103,17 +108,20 @@ public record ClusterImage(
     return Optional.ofNullable(brokers.get(id));
   }
 
-  /** The settings of a topic or broker that are not at their defaults. */
+  /**
+   * Returns the settings that are explicitly set for a topic, broker or other resource; empty if
+   * there are none.
+   */
   public Map<String, String> configsOf(ConfigResource resource) {
     PMap<String, String> found = configs.get(resource);
     return found == null ? Map.of() : found;
   }
 
   /**
-   * This image after a batch of metadata records, one version on.
-   *
-   * @throws IllegalStateException if a metadata record speaks of a topic, partition or broker that
-   *     is not there, or creates one that exists
+   * Returns the image that results from applying a batch of metadata records. Its version is one
+   * higher.
+   * @throws IllegalStateException if a record refers to a topic, partition or broker that does not
+   * exist, or creates one that does
    */
   public ClusterImage apply(List<MetadataRecord> records) {
     ImageChange change = new ImageChange(this, digest);

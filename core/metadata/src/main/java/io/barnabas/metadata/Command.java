@@ -1,19 +1,21 @@
 package io.barnabas.metadata;
 
-/** A request to the controller, and its decision. */
+/**
+ * A request to the controller, as a pure function from the metadata image to metadata records and a
+ * response.
+ */
 @FunctionalInterface
 public interface Command<A> {
   /**
-   * Decides on an image. Pure: it may be called again on a newer image if the cluster did not agree
-   * to the metadata records of the first time.
-   *
+   * Decides this command on an image. It must have no side effects, because it is called again on a
+   * newer image if the quorum does not commit the records.
    * @param nowMs milliseconds since 1970-01-01 UTC
    */
   Decision<A> decide(ClusterImage image, long nowMs);
 
   /**
-   * Whether a member of the cluster asks, or its controller, so that no client's command may keep
-   * it waiting.
+   * Returns whether the command comes from a node of the cluster or the controller itself. Such
+   * commands are decided before those of clients.
    */
   default boolean isMembers() {
     return false;

@@ -4,15 +4,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A delegation token as the cluster knows it. Its HMAC is not here: each node computes that from
- * the token's id and its secret key. Users have their names without "User:". Times are milliseconds
- * since 1970-01-01 UTC.
- *
+ * A delegation token as stored in the cluster metadata. The HMAC is not stored: each node computes
+ * it from the token's ID and its secret key. User names have no "User:" prefix, and times are
+ * milliseconds since 1970-01-01 UTC.
  * @param owner the user as which a client authenticates with the token
  * @param requester the user that asked for the token
- * @param renewers further users that may renew the token and end it
- * @param expiryMs the token ends then, unless it is renewed; never after {@code maxMs}
- * @param maxMs no renewal goes beyond this time
+ * @param renewers further users that may renew or expire the token
+ * @param expiryMs when the token expires unless it is renewed; never after {@code maxMs}
+ * @param maxMs the time beyond which the token cannot be renewed
  */
 public record DelegationTokenImage(
     String owner,
@@ -25,7 +24,7 @@ public record DelegationTokenImage(
     renewers = List.copyOf(renewers);
   }
 
-  /** The owner, the requester and the renewers. */
+  /** Returns the names of the token's owner, requester and renewers. */
   public Stream<String> users() {
     return Stream.concat(Stream.of(owner, requester), renewers.stream());
   }
@@ -38,13 +37,19 @@ public record DelegationTokenImage(
     return expiryMs <= nowMs;
   }
 
-  /** The same token, which ends after a period from now on, or at its latest time. */
+  /**
+   * Returns a copy of this token that expires the given period from now, but no later than its
+   * maximum lifetime allows.
+   */
   public DelegationTokenImage expiringIn(long periodMs, long nowMs) {
     return new DelegationTokenImage(
         owner, requester, renewers, issuedMs, Math.min(maxMs, after(nowMs, periodMs)), maxMs);
   }
 
-  /** The end of a period. Operators and clients may give the greatest long to mean no limit. */
+  /**
+   * Returns the time at which a period that starts now ends, or Long.MAX_VALUE on overflow.
+   * Operators and clients may pass the greatest long to mean no limit.
+   */
   public static long after(long nowMs, long periodMs) {
     long endMs = nowMs + periodMs;
     return endMs < nowMs ? Long.MAX_VALUE : endMs;

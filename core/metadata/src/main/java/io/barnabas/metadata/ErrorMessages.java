@@ -5,9 +5,12 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The texts of refusals for clients. */
+/** Produces the error messages that are sent to clients. */
 public final class ErrorMessages {
-  /** Far less than a string of the protocol can be, however many bytes each character takes. */
+  /**
+   * The maximum length of an error message. It is far below the protocol's limit for strings,
+   * however many bytes each character takes.
+   */
   private static final int MAX_CHARACTERS = 1_000;
 
   private static final String CUT = "...";
@@ -15,10 +18,10 @@ public final class ErrorMessages {
   private ErrorMessages() {}
 
   /**
-   * The reason, truncated if it is very long: it may repeat a client's text of any length. For a
-   * failed disk it gives no details, because they name files.
-   *
-   * @return null if the exception gives none
+   * Returns an exception's message for a client, truncated if it is very long, since it may repeat
+   * a client's text of any length. A storage error gets Kafka's generic text, because its details
+   * name files.
+   * @return null if the exception has no message
    */
   public static @Nullable String messageOf(ApiException reason) {
     if (reason instanceof KafkaStorageException) {

@@ -11,12 +11,11 @@ public final class FeatureLevels {
   private FeatureLevels() {}
 
   /**
-   * Checks that a node supports all features that the cluster uses, if it names its features. A
-   * feature that it leaves out is unknown to it.
-   *
-   * @param kind of node, for the sentence
-   * @param ranges the levels that it supports; empty if it did not say
-   * @throws UnsupportedVersionException with a sentence for its operator
+   * Checks that a node supports the levels of all features that the cluster uses. A feature that
+   * the node does not list counts as supported only at level 0.
+   * @param kind the kind of node, such as "broker", for the error message
+   * @param ranges the levels that the node supports; if empty, nothing is checked
+   * @throws UnsupportedVersionException with a message for the node's operator
    */
   public static void checkSupport(String kind, Map<String, Short> used, List<FeatureRange> ranges) {
     if (ranges.isEmpty()) {

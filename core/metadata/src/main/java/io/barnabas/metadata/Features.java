@@ -6,48 +6,46 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The features that this release knows, by Kafka's names, and at which levels.
- *
- * <p>A level is a promise: clients, tools and frameworks behave by the levels that the cluster
- * names. New clusters begin with the newest levels, and others raise them by UpdateFeatures once
+ * The features that this release supports, under Kafka's names, and their levels.
+ * <p>Clients, tools and frameworks choose their behaviour by the levels that the cluster reports.
+ * New clusters begin with the newest levels. Existing clusters raise them with UpdateFeatures once
  * all their nodes support them.
- *
- * <p>{@code barnabas.version} says which releases' nodes may be in the cluster. Level 0 is that of
- * the first release, which does not name it; level 4 is that of this one. Metadata records, files
- * and records that older nodes cannot read wait for the level of the release that brought them. An
- * operator raises it when no node is to go back, or the cluster does after a while.
- *
- * <p>{@code transaction.version} 2 gives each transaction an epoch of its own (KIP-890). Clients
- * that know no other way, and all clients at level 0, keep their epoch. A cluster gets it together
- * with the level of {@code barnabas.version} that allows transactions. The same holds for {@code
- * streams.version} 1, that of the groups of Kafka Streams' own protocol (KIP-1071).
- *
+ * <p>{@code barnabas.version} determines which releases' nodes may be in the cluster. The first
+ * release has level 0 and does not list the feature; this release has level 4. Metadata records,
+ * files and records that older nodes cannot read are written only from the level of the release
+ * that introduced them. An operator raises the level once no node needs to be downgraded, or the
+ * cluster does so after a delay.
+ * <p>{@code transaction.version} 2 gives each transaction its own producer epoch (KIP-890). Older
+ * clients, and all clients at level 0, keep their epoch. A cluster gets it together with the level
+ * of {@code barnabas.version} that allows transactions. The same holds for {@code streams.version}
+ * 1, which enables groups of Kafka Streams' own protocol (KIP-1071).
  * <p>{@code share.version} 1 enables share groups (KIP-932), and 2 their dead letters (KIP-1191). A
  * cluster gets it together with level 2 of {@code barnabas.version}.
- *
- * <p>{@code group.version} 1 is that of groups of the consumer protocol (KIP-848), which are
- * refused where it is 0. Each other known feature has one level, which cannot be lowered: nodes
- * have no other way to work. {@code metadata.version} 33 is that of Kafka 4.4, {@code
- * eligible.leader.replicas.version} 1 that replicas may lead which were in sync last (KIP-966),
- * {@code kraft.version} 1 that voters can be added and removed.
+ * <p>{@code group.version} 1 enables groups of the consumer protocol (KIP-848), which are refused
+ * at level 0. Every other feature has a single level that cannot be lowered, because nodes
+ * implement nothing else: {@code metadata.version} 33 is that of Kafka 4.4, {@code
+ * eligible.leader.replicas.version} 1 enables the ELR (KIP-966), and {@code kraft.version} 1 allows
+ * adding and removing voters.
  */
 public final class Features {
-  /** The feature that every cluster has, as Kafka names it. */
+  /** The name of Kafka's metadata version feature, which every cluster has. */
   public static final String METADATA_VERSION = "metadata.version";
 
-  /** The feature that says whether there are groups of the consumer protocol. */
+  /** The name of the feature that enables groups of the consumer protocol (KIP-848). */
   public static final String GROUP_VERSION = "group.version";
 
-  /** The feature that says whether there are groups of Kafka Streams' own protocol. */
+  /** The name of the feature that enables groups of Kafka Streams' own protocol (KIP-1071). */
   public static final String STREAMS_VERSION = "streams.version";
 
-  /** The feature that says whether there are share groups, and dead letters. */
+  /** The name of the feature that enables share groups and their dead letters. */
   public static final String SHARE_VERSION = "share.version";
 
-  /** The feature that says how clients end transactions. */
+  /** The name of the feature that selects the transaction protocol that clients use (KIP-890). */
   public static final String TRANSACTION_VERSION = "transaction.version";
 
-  /** The feature that says which releases' nodes may be in the cluster. */
+  /**
+   * The name of the feature whose level determines which Barnabas releases may be in the cluster.
+   */
   public static final String RELEASE = "barnabas.version";
 
   private static final List<FeatureRange> SUPPORTED =
@@ -63,17 +61,26 @@ public final class Features {
 
   private Features() {}
 
-  /** The levels that this release supports. A node reports them when it joins. */
+  /**
+   * Returns the range of levels that this release supports for each feature. A node reports them
+   * when it registers.
+   */
   public static List<FeatureRange> supported() {
     return SUPPORTED;
   }
 
-  /** The cluster's level of {@code barnabas.version}. It decides which formats the nodes write. */
+  /**
+   * Returns the cluster's level of {@code barnabas.version}, which determines the formats that
+   * nodes write.
+   */
   public static short release(ClusterImage image) {
     return image.features().getOrDefault(RELEASE, (short) 0);
   }
 
-  /** The level of {@code barnabas.version} that a cluster has after some metadata records. */
+  /**
+   * Returns the level of {@code barnabas.version} that the cluster will have after the given
+   * metadata records.
+   */
   public static short release(ClusterImage image, List<MetadataRecord> records) {
     return level(RELEASE, image, records);
   }
@@ -94,16 +101,16 @@ public final class Features {
     return image.features().getOrDefault(SHARE_VERSION, (short) 0);
   }
 
-  /** The level of this release. */
+  /** Returns the highest level of {@code barnabas.version} that this release supports. */
   public static short newestRelease() {
     return supported(RELEASE).orElseThrow().maxLevel();
   }
 
   /**
-   * Checks that a node of this release can take part in a cluster.
-   *
-   * @throws org.apache.kafka.common.errors.UnsupportedVersionException with a sentence for the
-   *     operator
+   * Checks that this release supports all feature levels of the cluster, so that this node can be a
+   * member.
+   * @throws org.apache.kafka.common.errors.UnsupportedVersionException with a message for the
+   * operator
    */
   public static void checkSupport(ClusterImage image) {
     FeatureLevels.checkSupport("node", image.features(), SUPPORTED);
@@ -118,8 +125,9 @@ public final class Features {
   }
 
   /**
-   * The newest level of each feature, for a cluster that has no levels yet. Its first controller
-   * decides these metadata records before all others. Empty for any other cluster.
+   * Returns the records that set every feature to its newest level, for a new cluster that has no
+   * levels yet. Its first controller commits them before anything else. For any other cluster the
+   * list is empty.
    */
   public static List<MetadataRecord> bootstrapping(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();

@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A hash of 64 bits that is the same on every node and in every release. It does not resist an
- * attacker that looks for collisions. Inputs of equal length that differ within one word of eight
- * always have different hashes, as each step is one-to-one.
+ * A 64-bit hash that is the same on every node and in every release. It is not cryptographic.
+ * Inputs of equal length that differ only within one aligned 8-byte word always have different
+ * hashes, because each step is one-to-one.
  */
 public final class Hash64 {
   private static final VarHandle WORD =

@@ -9,7 +9,10 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
-/** An image on its way to the next version. For one use by one thread. */
+/**
+ * A mutable builder that applies metadata records to an image to produce the next image. For a
+ * single use by one thread.
+ */
 final class ImageChange {
   private final String clusterId;
   private PMap<String, Uuid> topicIds;
@@ -28,9 +31,8 @@ final class ImageChange {
   private final ImageDigest digest;
 
   /**
-   * From an image on.
-   *
-   * @param digestBefore the image's
+   * Starts a change of the given image.
+   * @param digestBefore the digest of that image
    */
   ImageChange(ClusterImage before, long digestBefore) {
     digest = new ImageDigest(digestBefore);
@@ -275,7 +277,10 @@ final class ImageChange {
     topics = topics.plus(topic.id(), changed);
   }
 
-  /** Leaves out what the cluster's level cannot store. */
+  /**
+   * Returns the partition's state without the recovery facts that the cluster's feature level
+   * cannot store.
+   */
   private PartitionImage asStored(PartitionImage state) {
     return features.getOrDefault(Features.RELEASE, (short) 0) >= ReleaseLevels.REPLICA_HEALTH
         ? state

@@ -13,16 +13,16 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.pcollections.PMap;
 
 /**
- * A whole image as bytes, for snapshots: its version, the cluster's id, and the records that lead
- * to it from an empty image. So later releases can read snapshots just as they read records. The
- * same image always gives the same bytes.
+ * Serializes a whole metadata image for snapshots: its version, the cluster ID, and the records
+ * that rebuild it from an empty image. Later releases can therefore read snapshots just as they
+ * read records. The same image always yields the same bytes.
  */
 public final class ImageCodec {
   private static final int FORMAT = 1;
 
   private ImageCodec() {}
 
-  /** The bytes of an image, which nodes of the level that the cluster has can read. */
+  /** Serializes an image in a format that all nodes of the cluster's feature level can read. */
   public static byte[] encode(ClusterImage image) {
     RecordOutput out = new RecordOutput();
     out.count(FORMAT);
@@ -33,10 +33,9 @@ public final class ImageCodec {
   }
 
   /**
-   * The image in a snapshot.
-   *
-   * @throws UnreadableMetadataException if the bytes are no image, or hold a record that this
-   *     release does not know
+   * Deserializes the image in a snapshot.
+   * @throws UnreadableMetadataException if the bytes are not an image, or contain a record that
+   * this release does not know
    */
   public static ClusterImage decode(byte[] bytes) {
     return RecordInput.readAll(bytes, "A metadata snapshot", ImageCodec::read);
@@ -59,7 +58,10 @@ public final class ImageCodec {
     }
   }
 
-  /** The records that lead from an empty image to this one, one for each of its objects. */
+  /**
+   * Returns the metadata records that rebuild the given image from an empty one, with one record
+   * for each of its objects.
+   */
   static List<MetadataRecord> records(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
     new TreeMap<>(image.features())
@@ -134,7 +136,10 @@ public final class ImageCodec {
     }
   }
 
-  /** The default entity's name is null. It gets a marker with which no real name begins. */
+  /**
+   * Returns a quota entity's names in a form that can be sorted. The default entity's name is null,
+   * so it is replaced by a marker with which no real name begins.
+   */
   private static Map<String, String> named(ClientQuotaEntity entity) {
     Map<String, String> named = new HashMap<>();
     entity.entries().forEach((type, name) -> named.put(type, name == null ? "\0" : "=" + name));

@@ -3,16 +3,15 @@ package io.barnabas.metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One number for an image's content without its version. It is the sum of the hashes of the
- * cluster's id and of the records that lead to the image, one for each object. So it does not
- * depend on the image's history, and an update costs only as much as has changed. For use by one
- * thread.
+ * Maintains a 64-bit digest of an image's content, excluding its version. The digest is the sum of
+ * the hashes of the cluster ID and of one record for each object in the image. So it does not
+ * depend on the image's history, and an update costs only as much as has changed. Not thread-safe.
  */
 public final class ImageDigest {
   /**
-   * Grows whenever the same state gets another digest: by another hash, or by other bytes of a
-   * record. Digests of different formats say nothing about each other, so that nodes of two
-   * releases can be in one cluster.
+   * The version of the digest algorithm. It must be raised whenever the same state would get
+   * another digest, through another hash or other record bytes. Digests of different formats are
+   * not compared, so that nodes of two releases can be in one cluster.
    */
   static final byte FORMAT = 5;
 
@@ -23,7 +22,7 @@ public final class ImageDigest {
     this.value = value;
   }
 
-  /** The digest of a whole image, from scratch. */
+  /** Computes the digest of a whole image from scratch. */
   public static long of(ClusterImage image) {
     RecordOutput id = new RecordOutput();
     id.string(image.clusterId());
@@ -37,9 +36,10 @@ public final class ImageDigest {
   }
 
   /**
-   * Something is like this, and was like that; null where there is or was no such thing.
-   *
-   * @param before the record that leads to it from nothing, as a snapshot has it
+   * Updates the digest for one changed object of the image. Each argument is the record that
+   * represents the object in a snapshot.
+   * @param before the object's old state; null if it did not exist
+   * @param after the object's new state; null if it is removed
    */
   void replace(@Nullable MetadataRecord before, @Nullable MetadataRecord after) {
     if (before != null) {

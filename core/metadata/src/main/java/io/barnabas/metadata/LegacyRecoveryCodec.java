@@ -9,19 +9,18 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Translates the facts about recovery to and from the special values that stand for them below
- * level 4 of {@code barnabas.version}. No other class of the metadata knows these values.
- *
+ * Translates replica health and the other recovery facts to and from the special values that
+ * represent them below level 4 of {@code barnabas.version}. No other class of the metadata knows
+ * these values.
  * <table>
- *   <tr><th>fact<th>special value
- *   <tr><td>CORRUPT or SUPERSEDED<td>the replica's directory is {@link #LOST}
- *   <tr><td>LOSS_ACCEPTED<td>after skipped leader epochs, the only member of the ISR has no
- *       directory, and all other replicas are lost
- *   <tr><td>OLDER_FILES<td>a flag
- *   <tr><td>ALL_REPLICAS<td>that flag, while the ISR equals the replicas
- *   <tr><td>a new generation, or an unclean election<td>skipped leader epochs
+ * <tr><th>fact<th>special value
+ * <tr><td>CORRUPT or SUPERSEDED<td>the replica's directory is {@link #LOST}
+ * <tr><td>LOSS_ACCEPTED<td>after skipped leader epochs, the only member of the ISR has no
+ * directory, and all other replicas are lost
+ * <tr><td>OLDER_FILES<td>a flag
+ * <tr><td>ALL_REPLICAS<td>that flag, while the ISR equals the replicas
+ * <tr><td>a new generation, or an unclean election<td>skipped leader epochs
  * </table>
- *
  * <p>Crashed replicas have no special value, so they are not compared below that level.
  */
 public final class LegacyRecoveryCodec {
@@ -30,7 +29,10 @@ public final class LegacyRecoveryCodec {
 
   private LegacyRecoveryCodec() {}
 
-  /** The directories as they are stored. */
+  /**
+   * Returns the replicas' directory IDs as they are stored, with Kafka's "lost" ID for each replica
+   * that needs a repair.
+   */
   static List<Uuid> directories(PartitionImage state) {
     if (state.replicaStates().isEmpty()
         || state.replicaStates().stream().allMatch(it -> it.health() == ReplicaHealth.INTACT)) {
@@ -41,12 +43,18 @@ public final class LegacyRecoveryCodec {
         .toList();
   }
 
-  /** The trust that the stored flag stands for, as far as that is known without the replicas. */
+  /**
+   * Converts the stored "may have older files" flag to a trust value. Whether all replicas must be
+   * compared cannot be told from the flag alone.
+   */
   static IsrTrust trust(boolean flag) {
     return flag ? IsrTrust.FULL.with(IsrTrust.Comparison.OLDER_FILES) : IsrTrust.FULL;
   }
 
-  /** Replaces the special values in a partition that was read by the facts that they stand for. */
+  /**
+   * Returns a stored partition with its legacy special values replaced by the explicit replica
+   * health and ISR trust that they represent.
+   */
   static PartitionImage decode(PartitionImage stored) {
     List<ReplicaState> states = new ArrayList<>();
     for (int broker : stored.replicas()) {
@@ -85,8 +93,9 @@ public final class LegacyRecoveryCodec {
   }
 
   /**
-   * The partition as a node reads it from a snapshot below level 4. Images keep this form, so that
-   * all nodes agree whether they have applied records or loaded a snapshot.
+   * Returns the partition as a node would read it back from a snapshot below feature level 4.
+   * Images keep this form, so that all nodes agree whether they have applied records or loaded a
+   * snapshot.
    */
   static PartitionImage asStored(PartitionImage state) {
     return state.replicaStates().isEmpty()
@@ -97,18 +106,27 @@ public final class LegacyRecoveryCodec {
             state.with(directories(state), List.of(), trust(state.trust().mayHaveOlderFiles())));
   }
 
-  /** Whether an operator's unclean election or a restore has followed a leader epoch. */
+  /**
+   * Returns whether the leader epoch has jumped since the given epoch, which indicates an
+   * operator's unclean election or a restore.
+   */
   static boolean hasSkippedEpochs(PartitionImage state, int sinceLeaderEpoch) {
     return state.leaderEpoch() - sinceLeaderEpoch > PartitionImage.SKIPPED_EPOCHS;
   }
 
-  /** The same with a margin for an epoch from which restored metadata has not begun its skip. */
+  /**
+   * Returns whether an unclean election or a restore may have followed the given leader epoch. The
+   * test has a margin, because restored metadata may have begun its jump from an earlier epoch.
+   */
   static boolean mayHaveSkippedEpochs(PartitionImage state, int sinceLeaderEpoch) {
     int epochs = state.leaderEpoch() - sinceLeaderEpoch;
     return epochs < 0 || epochs >= PartitionImage.SKIPPED_EPOCHS / 2;
   }
 
-  /** Whether a replica without a generation may have been marked again since a version. */
+  /**
+   * Returns whether the controller may have changed a damaged replica's health since the given
+   * version. Without stored generations, a jump of the leader epoch is the only sign.
+   */
   static boolean mayBeMarkedAgain(PartitionImage state, int broker, ReplicaVersion since) {
     return state.stateOf(broker).generation() == 0
         && state.healthOf(broker) != ReplicaHealth.INTACT
@@ -116,13 +134,12 @@ public final class LegacyRecoveryCodec {
   }
 
   /**
-   * The health on which a broker must act. Without a generation the metadata cannot tell CORRUPT
-   * from SUPERSEDED, so after an unclean election the broker relies on what it has reported itself.
-   * And a controller of an earlier release leaves no mark when it elects a corrupt single replica:
-   * it only takes away the mark that was there.
-   *
-   * @param isOwnDamage whether the broker has found damage that the present state accounts for
-   * @param wasMarked whether the broker has seen the metadata mark that damage
+   * Returns the health of its replica on which a broker must act. Without generations the metadata
+   * cannot tell CORRUPT from SUPERSEDED, so after an unclean election the broker relies on what it
+   * has reported itself. And when a controller of an earlier release elects a corrupt single
+   * replica, it only clears the corruption, which means that the loss is accepted.
+   * @param isOwnDamage whether the broker has itself found damage that explains the current state
+   * @param wasMarked whether the broker has seen that damage recorded in the metadata
    */
   public static ReplicaHealth healthForBroker(
       PartitionImage state, int broker, boolean isOwnDamage, boolean wasMarked) {

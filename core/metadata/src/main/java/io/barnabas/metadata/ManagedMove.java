@@ -3,14 +3,14 @@ package io.barnabas.metadata;
 import java.util.List;
 
 /**
- * A reassignment that the active controller begins when it is its turn, throttles, and follows to
- * its end.
- *
- * @param from the replicas that it was planned for; it does not begin on others
- * @param to the preferred leader first
- * @param rank its place in its plan; lower ranks begin first
- * @param bytes what it was expected to copy
- * @param startedMs when it began, in milliseconds since 1970-01-01 UTC; {@link #QUEUED} before
+ * A queued or running reassignment of one partition, which the active controller starts in its
+ * turn, throttles, and tracks until it ends.
+ * @param from the replicas for which it was planned; it does not start if the partition has others
+ * @param to the target replicas, the preferred leader first
+ * @param rank its position in its plan; lower ranks start first
+ * @param bytes the amount of data that it was expected to copy
+ * @param startedMs when it started, in milliseconds since 1970-01-01 UTC; {@link #QUEUED} until
+ * then
  */
 public record ManagedMove(
     List<Integer> from,
@@ -26,12 +26,11 @@ public record ManagedMove(
   public static final int HEAP_BYTES = 500;
 
   /**
-   * How fast the moves of a plan go.
-   *
-   * @param bytesPerSecond the most that a node sends or receives for them, beyond the write rate of
-   *     what moves; 0 for no limit
-   * @param atOnce how many may run in the cluster, as an operator has asked; 0 for the balancer's
-   *     own moves, which its limit for each broker applies to
+   * The limits on the speed of a plan's moves.
+   * @param bytesPerSecond the maximum rate at which a node sends or receives data for them, in
+   * addition to the partitions' write rate; 0 for no limit
+   * @param atOnce how many moves may run in the cluster at once, as an operator has requested; 0
+   * for the balancer's own moves, which are limited per broker instead
    */
   public record Pace(long bytesPerSecond, int atOnce) {
     public Pace {
@@ -47,17 +46,20 @@ public record ManagedMove(
     to = List.copyOf(to);
   }
 
-  /** Whether an operator has asked for it. */
+  /** Returns whether an operator requested this move, rather than the balancer planning it. */
   public boolean isRequested() {
     return pace.atOnce() > 0;
   }
 
-  /** Whether it replaces a lost replica. */
+  /** Returns whether this move replaces a replica on a lost broker or disk. */
   public boolean isHealing() {
     return cause.type() == Cause.Type.BROKER_LOST || cause.type() == Cause.Type.DISK_LOST;
   }
 
-  /** Whether it takes a partition back to its pin. */
+  /**
+   * Returns whether this move returns a pinned partition to the replicas that an operator had
+   * chosen.
+   */
   public boolean isReturn() {
     return cause.type() == Cause.Type.PIN_RESTORED;
   }
@@ -66,7 +68,7 @@ public record ManagedMove(
     return startedMs != QUEUED;
   }
 
-  /** The brokers that get a copy. */
+  /** Returns the brokers that get a new replica by this move. */
   public List<Integer> added() {
     return to.stream().filter(broker -> !from.contains(broker)).toList();
   }

@@ -9,22 +9,22 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** One change of the cluster's state, as decided by the controller and kept by the quorum. */
+/** One change of the cluster metadata, decided by the controller and stored by the quorum. */
 public sealed interface MetadataRecord {
-  /** A topic exists from now on, without partitions yet. */
+  /** Creates a topic, which has no partitions yet. */
   record TopicCreated(String name, Uuid id) implements MetadataRecord {}
 
   record PartitionAdded(Uuid topicId, int partition, PartitionImage state)
       implements MetadataRecord {}
 
-  /** An existing partition is like this from now on. */
+  /** Replaces the whole state of an existing partition. */
   record PartitionChanged(Uuid topicId, int partition, PartitionImage state, Causes causes)
       implements MetadataRecord {}
 
   /**
-   * Existing partitions of a topic are led like this from now on, and nothing else changes. This
-   * form is short, because a broker that comes or goes may change a hundred thousand partitions at
-   * once.
+   * Changes only the leader, ISR, ELR, epochs and ISR trust of existing partitions of one topic.
+   * This compact form exists because a broker that starts or stops may change a hundred thousand
+   * partitions at once.
    */
   record LeadersChanged(Uuid topicId, List<LeaderAndIsr> partitions, Causes causes)
       implements MetadataRecord {
@@ -33,83 +33,93 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /** A topic, its partitions and its settings are gone. */
+  /** Deletes a topic with its partitions and its settings. */
   record TopicDeleted(Uuid id) implements MetadataRecord {}
 
-  /** Adds a topic to {@link ClusterImage#deletedTopics}. */
+  /**
+   * Adds a topic's ID to the image's list of recently deleted topics, {@link
+   * ClusterImage#deletedTopics}.
+   */
   record DeletedTopicRemembered(Uuid id) implements MetadataRecord {}
 
-  /** A setting has this value, or its default again if empty. */
+  /** Sets one setting of a resource. An empty value resets the setting to its default. */
   record ConfigChanged(ConfigResource resource, String name, Optional<String> value)
       implements MetadataRecord {}
 
   /**
-   * A broker has joined, or joined again with a higher epoch, or its log directories have changed.
-   *
-   * @param cause of a new epoch, or of the fencing
+   * Registers a broker, or replaces its registration because it has a new epoch or its data
+   * directories have changed.
+   * @param cause why the broker has a new epoch or is fenced
    */
   record BrokerRegistered(BrokerImage broker, Cause cause) implements MetadataRecord {
-    /** A broker in a snapshot, or one whose epoch and part in the cluster stay as they are. */
+    /**
+     * Creates a registration record without a cause, for a snapshot or for a change that leaves the
+     * broker's epoch and fencing as they are.
+     */
     public BrokerRegistered(BrokerImage broker) {
       this(broker, Cause.UNRECORDED);
     }
   }
 
   /**
-   * A broker's part in the cluster has changed.
-   *
-   * @param epoch the broker's own, which does not change
+   * Changes whether a broker is fenced, is in controlled shutdown, or has a hung disk.
+   * @param epoch the broker's epoch, which does not change
    */
   record BrokerChanged(
       int id, long epoch, boolean fenced, boolean inControlledShutdown, boolean hangs, Cause cause)
       implements MetadataRecord {}
 
-  /** A broker is no member any longer. */
+  /** Removes a broker's registration from the cluster. */
   record BrokerUnregistered(int id, long epoch) implements MetadataRecord {}
 
   /**
-   * Epochs up to this one have been given to brokers. Some of these brokers may have left the
-   * cluster.
+   * Records that broker epochs up to this value have been assigned, possibly to brokers that have
+   * left the cluster, and must not be reused.
    */
   record BrokerEpochsUsed(long last) implements MetadataRecord {}
 
-  /** A node that may become the active controller can be reached here from now on. */
+  /**
+   * Registers a node that may become the active controller, with its endpoints and supported
+   * features.
+   */
   record ControllerRegistered(ControllerImage controller) implements MetadataRecord {}
 
-  /** A controller is no member any longer. */
+  /** Removes a controller's registration from the cluster. */
   record ControllerUnregistered(int id) implements MetadataRecord {}
 
   /**
-   * Another node decides from now on.
-   *
-   * @param epoch the quorum's
+   * Records that a node has become the active controller.
+   * @param epoch the quorum's epoch
    */
   record ControllerActivated(int id, int epoch) implements MetadataRecord {}
 
-  /** A feature is at this level from now on; level 0 switches it off. */
+  /** Sets the finalized level of a feature. Level 0 disables the feature. */
   record FeatureLevelSet(String feature, short level) implements MetadataRecord {}
 
-  /** Producer ids below this one have been given out. */
+  /** Records that all producer IDs below this value have been allocated. */
   record ProducerIdsAllocated(long nextProducerId) implements MetadataRecord {}
 
   record AclAdded(Uuid id, AclBinding binding) implements MetadataRecord {}
 
   record AclRemoved(Uuid id) implements MetadataRecord {}
 
-  /** A client quota has this value, or none if empty. */
+  /** Sets a client quota. An empty value removes the quota. */
   record QuotaChanged(ClientQuotaEntity entity, String key, Optional<Double> value)
       implements MetadataRecord {}
 
-  /** A user can authenticate with this from now on, or cannot if empty. */
+  /** Sets a user's SCRAM credential. An empty value deletes the credential. */
   record ScramCredentialChanged(
       ScramUser user, Optional<SecurityImage.StoredScramCredential> credential)
       implements MetadataRecord {}
 
-  /** A delegation token is like this from now on, or is gone if empty. */
+  /** Creates or updates a delegation token. An empty value deletes the token. */
   record DelegationTokenChanged(String id, Optional<DelegationTokenImage> token)
       implements MetadataRecord {}
 
-  /** The cluster has had delegation tokens. Its metadata log may still have their records. */
+  /**
+   * Records that the cluster has had delegation tokens, so its metadata log may still contain their
+   * records.
+   */
   record DelegationTokensUsed() implements MetadataRecord {}
 
   record BalancerChanged(BalancerChange change) implements MetadataRecord {}
@@ -118,21 +128,20 @@ public sealed interface MetadataRecord {
   record MirrorChanged(MirrorChange change) implements MetadataRecord {}
 
   /**
-   * A broker as the cluster knows it.
-   *
-   * @param epoch identifies its registration in requests; grows with each registration
-   * @param incarnation drawn anew at each start
-   * @param directories the ids of its log directories
+   * A broker's registration and state in the cluster metadata.
+   * @param epoch identifies the registration in requests; grows with each registration
+   * @param incarnation a random ID that is new at each start of the broker
+   * @param directories the IDs of its data directories
    * @param former the directories that it no longer has. While a replica's newest files are
-   *     missing, also the directories that may have older files
-   * @param features the levels of features that it supports
-   * @param fenced whether clients are not told of it and it leads nothing
+   * missing, this also includes the directories that may have older files
+   * @param features the feature levels that it supports
+   * @param fenced whether it is hidden from clients and leads no partition
    * @param inControlledShutdown whether it is handing over its leaderships to stop, or has done so
-   * @param hangs whether its disk does not respond, so that it leads only partitions that no other
-   *     broker can lead; never while it is fenced
-   * @param cordoned its log directories that take no new replicas
+   * @param hangs whether it has a hung disk, so that it leads only partitions that no other broker
+   * can lead; never true while it is fenced
+   * @param cordoned its data directories that get no new replicas
    * @param full its directories without free space for more records. A replica there leads only if
-   *     no other replica can
+   * no other replica can
    */
   record BrokerImage(
       int id,
@@ -157,7 +166,7 @@ public sealed interface MetadataRecord {
       full = List.copyOf(full);
     }
 
-    /** A broker with the disks that it always had, which do not hang and have free space. */
+    /** Creates a broker that has no former, hung, cordoned or full data directories. */
     public BrokerImage(
         int id,
         long epoch,
@@ -184,13 +193,16 @@ public sealed interface MetadataRecord {
           List.of());
     }
 
-    /** A broker that takes part fully. */
+    /** Creates an unfenced broker without any information about directories or features. */
     public BrokerImage(
         int id, long epoch, Uuid incarnation, Optional<String> rack, List<Endpoint> endpoints) {
       this(id, epoch, incarnation, rack, endpoints, List.of(), List.of(), false, false);
     }
 
-    /** The same, with another part in the cluster. */
+    /**
+     * Returns a copy of this broker with the fenced, controlled-shutdown and hung-disk flags of the
+     * given record.
+     */
     public BrokerImage as(BrokerChanged part) {
       return new BrokerImage(
           id,
@@ -208,7 +220,7 @@ public sealed interface MetadataRecord {
           full);
     }
 
-    /** The same broker, with these remaining and these former log directories. */
+    /** Returns a copy of this broker with these current and former data directories. */
     public BrokerImage in(List<Uuid> remaining, List<FormerDirectory> gone) {
       return new BrokerImage(
           id,
@@ -226,7 +238,7 @@ public sealed interface MetadataRecord {
           full);
     }
 
-    /** The same, with these of its log directories taking no new replicas. */
+    /** Returns a copy of this broker in which exactly these data directories are cordoned. */
     public BrokerImage cordoning(List<Uuid> some) {
       return new BrokerImage(
           id,
@@ -244,7 +256,7 @@ public sealed interface MetadataRecord {
           full);
     }
 
-    /** The same, with these of its log directories having no free space for more records. */
+    /** Returns a copy of this broker in which exactly these data directories are full. */
     public BrokerImage withoutSpaceIn(List<Uuid> some) {
       return new BrokerImage(
           id,
@@ -262,29 +274,37 @@ public sealed interface MetadataRecord {
           some);
     }
 
-    /** Whether a directory has free space for more records, as far as that is known. */
+    /**
+     * Returns whether a data directory is not known to be full. For an unassigned directory,
+     * returns whether any of the broker's directories may have space.
+     */
     public boolean hasSpaceIn(Uuid directory) {
       return directory.equals(PartitionImage.UNASSIGNED)
           ? directories.isEmpty() || !full.containsAll(directories)
           : !full.contains(directory);
     }
 
-    /** Whether it can be given new replicas, as far as its log directories go. */
+    /**
+     * Returns whether the broker has a data directory that is not cordoned, or its directories are
+     * unknown, so that it can get new replicas.
+     */
     public boolean hasOpenDirectory() {
       return directories.isEmpty() || !cordoned.containsAll(directories);
     }
 
-    /** Whether it can be given leaderships and new replicas. */
+    /**
+     * Returns whether the broker can be given leaderships and new replicas: it is not fenced, not
+     * shutting down, and has no hung disk.
+     */
     public boolean isActive() {
       return !fenced && !inControlledShutdown && !hangs;
     }
   }
 
   /**
-   * A node that may become the active controller.
-   *
-   * @param incarnation drawn anew at each start
-   * @param endpoints where other nodes reach it with requests
+   * The registration of a node that may become the active controller.
+   * @param incarnation a random ID that is new at each start of the node
+   * @param endpoints where other nodes send it requests
    */
   record ControllerImage(
       int id, Uuid incarnation, List<Endpoint> endpoints, List<FeatureRange> features) {
@@ -294,7 +314,10 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /** How a partition is led; each as in {@link PartitionImage}. */
+  /**
+   * The leader, ISR, ELR, epochs and ISR trust of one partition. The components mean the same as in
+   * {@link PartitionImage}.
+   */
   record LeaderAndIsr(
       int partition,
       int leader,
@@ -310,15 +333,14 @@ public sealed interface MetadataRecord {
   }
 
   /**
-   * A log directory that a broker had.
-   *
-   * @param epoch of the last registration with which it had it
+   * A data directory that a broker once had.
+   * @param epoch the broker epoch of the last registration that included the directory
    */
   record FormerDirectory(Uuid id, long epoch) {}
 
   record Endpoint(String listener, String securityProtocol, String host, int port) {}
 
-  /** The levels of a feature that a node supports, both included. */
+  /** The inclusive range of a feature's levels that a node supports. */
   record FeatureRange(String name, short minLevel, short maxLevel) {}
 
   record ScramUser(String name, ScramMechanism mechanism) {}

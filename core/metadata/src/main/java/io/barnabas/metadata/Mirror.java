@@ -1,11 +1,10 @@
 package io.barnabas.metadata;
 
 /**
- * A mirror as an operator has defined it.
- *
- * @param topics a regular expression in RE2's syntax, which must match a whole name
+ * A mirror as an operator has defined it: which topics of another cluster to copy, and how.
+ * @param topics a regular expression in RE2's syntax, which must match a topic's whole name
  * @param bytesPerSecond the rate limit of each node; 0 for none
- * @param copiesAccess whether ACLs and quotas follow the source's
+ * @param copiesAccess whether the source's ACLs and quotas are copied too
  */
 public record Mirror(
     String name,
@@ -16,7 +15,7 @@ public record Mirror(
     boolean isPaused) {
   public static final String ALL_TOPICS = ".*";
 
-  /** A running mirror without a rate limit, with ACLs and quotas. */
+  /** Creates an unpaused mirror without a rate limit, which also copies ACLs and quotas. */
   public Mirror(String name, MirrorSource source, String topics) {
     this(name, source, topics, 0, true, false);
   }

@@ -9,18 +9,21 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A change of the {@link MirrorsImage}. Written from {@link ReleaseLevels#MIRRORS} on, unless it
- * {@link #needsMemory}.
+ * A change of the mirrors' part of the cluster metadata, the {@link MirrorsImage}. Written from
+ * feature level {@link ReleaseLevels#MIRRORS} on, or from a later level if it {@link #needsMemory}.
  */
 public sealed interface MirrorChange {
-  /** A mirror is like this from now on, or is gone if empty. */
+  /** Creates or updates a mirror's definition. An empty value deletes the mirror. */
   record Defined(String name, Optional<Mirror> mirror) implements MirrorChange {}
 
   record Observed(String name, Optional<MirrorStatus> status) implements MirrorChange {}
 
   record TopicChanged(Uuid id, Optional<MirrorTopic> topic) implements MirrorChange {}
 
-  /** See {@link MirrorsImage#usedIds}. */
+  /**
+   * Records that a local copy has used this source topic ID, so that a later copy gets another ID;
+   * see {@link MirrorsImage#usedIds}.
+   */
   record IdUsed(Uuid id) implements MirrorChange {}
 
   record GroupChanged(String mirror, String name, Optional<MirroredGroup> group)
@@ -38,12 +41,18 @@ public sealed interface MirrorChange {
     return new TopicChanged(id, Optional.of(topic));
   }
 
-  /** A group of which there is nothing to remember is removed. */
+  /**
+   * Returns the change that stores what a mirror remembers of a source group, or removes the group
+   * if there is nothing to remember.
+   */
   static MirrorChange of(String mirror, String name, MirroredGroup group) {
     return new GroupChanged(mirror, name, Optional.of(group).filter(each -> !each.isEmpty()));
   }
 
-  /** Whether it may only be written from {@link ReleaseLevels#MIRROR_MEMORY} on. */
+  /**
+   * Returns whether this change may be written only from feature level {@link
+   * ReleaseLevels#MIRROR_MEMORY} on, because older nodes cannot read it.
+   */
   default boolean needsMemory() {
     return switch (this) {
       case GroupChanged _ -> true;
@@ -59,7 +68,9 @@ public sealed interface MirrorChange {
     return new MetadataRecord.MirrorChanged(this);
   }
 
-  /** Writes the fields, after a number for the type. These numbers are never reused. */
+  /**
+   * Serializes this change as a type number followed by its fields. Type numbers are never reused.
+   */
   default void write(RecordOutput out) {
     switch (this) {
       case Defined(String name, Optional<Mirror> mirror) -> {
@@ -96,9 +107,8 @@ public sealed interface MirrorChange {
   }
 
   /**
-   * Reads what {@link #write} wrote.
-   *
-   * @throws IllegalArgumentException if this release does not know the type
+   * Deserializes a mirror change that {@link #write} wrote.
+   * @throws IllegalArgumentException if this release does not know its type
    */
   static MirrorChange read(RecordInput in) {
     int type = in.count();

@@ -29,7 +29,10 @@ public record MirrorSource(String bootstrapServers, Map<String, String> settings
     settings = Collections.unmodifiableMap(new TreeMap<>(settings));
   }
 
-  /** The config provider, if a credential's whole value is like {@code ${file:/path:key}}. */
+  /**
+   * Returns the name of the config provider if the setting is a credential whose whole value is a
+   * reference such as {@code ${file:/path:key}}; otherwise empty.
+   */
   public Optional<String> providerOf(String setting) {
     return Optional.ofNullable(settings.get(setting))
         .filter(_ -> CREDENTIALS.contains(setting))

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the active controller has found out about a mirror's source.
- *
- * @param sourceClusterId from the first contact. Nothing is copied from a cluster with another id
+ * What the active controller has observed about a mirror's source.
+ * @param sourceClusterId the source's cluster ID at the first contact. Nothing is copied from a
+ * cluster with another ID
  * @param copiedQuotas hashes of the quotas that the mirror has set, and so may change or delete
  */
 public record MirrorStatus(
@@ -14,35 +14,48 @@ public record MirrorStatus(
   public static final MirrorStatus NEW = new MirrorStatus(Optional.empty(), List.of(), List.of());
 
   /**
-   * Something that does not follow the source.
-   *
-   * @param subject the name of the topic, group or the like; empty if it is about all of them
+   * A message for the operator about something that the mirror does not keep in sync with the
+   * source.
+   * @param subject the name of the topic, group or other item; empty if the note is about all items
+   * of its kind
    */
   public record Note(Kind kind, String subject, String sentence) {}
 
-  /** Begins the note on a topic that would keep other records than the source's. */
+  /**
+   * The prefix of the note about a mirrored topic whose settings would make it keep different
+   * records than the source.
+   */
   public static final String KEEPS_OTHER_RECORDS = "It does not keep what the source keeps";
 
-  /** Begins the note on a topic that may have missed tombstones. */
+  /** The prefix of the note about a mirrored topic that may have missed tombstones. */
   public static final String MAY_KEEP_DELETED_KEYS = "It may keep keys that the source has deleted";
 
-  /** Begins the note on a selected topic of which there is no copy. */
+  /** The prefix of the note about a topic that the mirror selects but does not copy. */
   public static final String NOT_COPIED = "It is not copied";
 
-  /** Begins the note on a topic whose copy has skipped records that the source had deleted. */
+  /**
+   * The prefix of the note about a topic whose copy has skipped records that the source had already
+   * deleted.
+   */
   public static final String HAS_GAPS = "Its copy has skipped deleted records";
 
-  /** Begins the note on a group whose offsets may not be the source's. */
+  /**
+   * The prefix of the note about a group whose offsets may differ from the source's, because it may
+   * have committed in this cluster.
+   */
   public static final String COMMITTED_HERE = "It may have committed here";
 
-  /** Begins the note on a step that has failed twice in a row. */
+  /** The prefix of the note about a step of the mirror that has failed twice in a row. */
   public static final String STEP_FAILS = "Following the source keeps failing";
 
-  /** What a note is about. The ordinals are stored, so new kinds go to the end. */
+  /**
+   * The subject area of a mirror's note. The ordinals are stored, so new kinds must be added at the
+   * end.
+   */
   public enum Kind {
-    /** The source cannot be used at all. */
+    /** The note says why the source cluster cannot be used at all. */
     SOURCE,
-    /** What the promotion of a topic waits for. */
+    /** The note says what the promotion of a topic is waiting for. */
     PROMOTION,
     /** The source has records that were written after a topic's promotion. */
     LATE_WRITE,

@@ -1,14 +1,16 @@
 package io.barnabas.metadata;
 
 /**
- * Why a partition is no longer copied.
- *
- * @param offset the log end offset here; -1 if it is not known
- * @param sourceOffset where the source diverges, its log start offset, or a transaction's first
- *     offset; otherwise -1
+ * Why a mirror has stopped copying a partition.
+ * @param offset the log end offset of the local copy; -1 if it is not known
+ * @param sourceOffset depending on the reason, where the source diverges, its log start offset, or
+ * a transaction's first offset; otherwise -1
  */
 public record MirrorStop(Reason reason, long offset, long sourceOffset) {
-  /** The ordinals are stored, so new reasons go to the end. */
+  /**
+   * The reasons for which a mirror stops copying a partition. The ordinals are stored, so new
+   * reasons must be added at the end.
+   */
   public enum Reason {
     TRUNCATED,
     RECREATED,
@@ -17,7 +19,10 @@ public record MirrorStop(Reason reason, long offset, long sourceOffset) {
     MARKER_MISSED
   }
 
-  /** The cause and the way out, as sentences for the operator. */
+  /**
+   * Returns sentences for the operator that say why the copying has stopped and what to do about
+   * it.
+   */
   public String inWords() {
     String cause =
         switch (reason) {

@@ -10,15 +10,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic that a mirror has created.
- *
- * @param sourceId the topic's id at the source; zero if the source has no ids. The id here is the
- *     same, unless an earlier copy had it
- * @param stopped the partitions that are no longer copied
- * @param endOffsets of each partition when the topic became writable. Until then, 0 marks a
- *     partition that was empty at the source, and a negative number or no entry any other. A -2 at
- *     the end lets a planned promotion ignore missed tombstones
- * @param gaps of the partitions that have skipped records which the source had deleted
+ * A topic that a mirror has created as a copy of a source topic.
+ * @param sourceId the topic's ID at the source; zero if the source has no IDs. The local ID is the
+ * same, unless an earlier copy has used it
+ * @param stopped the partitions that are no longer copied, with the reasons
+ * @param endOffsets the end offset of each partition when the topic became writable. Until then the
+ * list holds flags: 0 for a partition that was empty at the source, and a negative number or no
+ * entry for any other. A final -2 lets a planned promotion ignore missed tombstones
+ * @param gaps by partition, the records that were skipped because the source had deleted them
  */
 public record MirrorTopic(
     String mirror,
@@ -33,12 +32,11 @@ public record MirrorTopic(
   private static final long IGNORES_TOMBSTONES = -2;
 
   /**
-   * The last offsets of a partition that a mirror's source deleted before they were copied. The
-   * leader skips a gap only once it is in the metadata, so that no gap goes unreported.
-   *
+   * The most recent range of a partition's offsets that a mirror's source deleted before they were
+   * copied. The leader skips a gap only once it is in the metadata, so that no gap goes unreported.
    * @param startOffset the log end offset of the copy
    * @param endOffset the source's log start offset, which may have risen further before the skip
-   * @param totalOffsets the size of this gap and of all earlier ones in the partition
+   * @param totalOffsets the size of this gap plus that of all earlier ones in the partition
    */
   public record MirrorGap(long startOffset, long endOffset, long totalOffsets) {
     /** The state of a partition that has had no gap. */
@@ -53,37 +51,47 @@ public record MirrorTopic(
     }
   }
 
-  /** The ordinals are stored. */
+  /** The stage of a mirrored topic between copying and promotion. The ordinals are stored. */
   public enum Phase {
     /** The leaders append the source's batches, and refuse producers. */
     COPYING,
     /**
-     * The leaders copy no more, and still refuse producers. A planned promotion goes back to
-     * COPYING if the source has grown. Both steps raise the leader epochs.
+     * The leaders have stopped copying, and still refuse producers. A planned promotion goes back
+     * to COPYING if the source has grown. Both transitions raise the leader epochs.
      */
     SEALED,
-    /** An ordinary topic. The mirror never copies a topic of this name again. */
+    /**
+     * The topic has been promoted and is an ordinary, writable topic. The mirror never copies a
+     * topic of this name again.
+     */
     PROMOTED
   }
 
-  /** What an operator has asked for. The ordinals are stored. */
+  /**
+   * The kind of promotion that an operator has requested for a mirrored topic. The ordinals are
+   * stored.
+   */
   public enum Promotion {
     NONE,
     PLANNED,
-    /** Sealed leaders abort open transactions. There is no way back. */
+    /**
+     * The promotion is forced: once the topic is sealed, its leaders abort open transactions. It
+     * cannot be undone.
+     */
     FORCED
   }
 
   /** What the promotion does with the groups' offsets in this topic. The ordinals are stored. */
   public enum OffsetChoice {
     /**
-     * Groups that have committed here keep their offsets. The others get the source's, in a forced
-     * promotion those of a time up to which the promoted topics are complete.
+     * Groups that have committed in this cluster keep their offsets. Other groups get the source's
+     * offsets; in a forced promotion, those from a time up to which the promoted topics are
+     * completely copied.
      */
     DEFAULT,
-    /** Groups that have committed here get the source's offsets too. */
+    /** All groups get the source's offsets, even those that have committed in this cluster. */
     RESTORE,
-    /** A forced promotion moves no group back. */
+    /** A forced promotion does not move any group's offsets backwards. */
     KEEP
   }
 
@@ -110,7 +118,10 @@ public record MirrorTopic(
     return phase != Phase.PROMOTED;
   }
 
-  /** Whether the source's topic of this name is the one that was copied, as far as ids tell. */
+  /**
+   * Returns whether the source topic with this ID is the one that was copied. If either ID is
+   * unknown, it is assumed to be.
+   */
   public boolean isCopyOf(Uuid id) {
     return sourceId.equals(id) || sourceId.equals(Uuid.ZERO_UUID) || id.equals(Uuid.ZERO_UUID);
   }
@@ -143,7 +154,10 @@ public record MirrorTopic(
         mirror, name, sourceId, phase, promotion, stopped, endOffsets, gaps, choice);
   }
 
-  /** Whether a partition's copy begins at offset 0, wherever the source's log starts by now. */
+  /**
+   * Returns whether a partition's copy must begin at offset 0, because the partition was empty at
+   * the source, whatever the source's log start offset is by now.
+   */
   public boolean beginsAtZero(int partition) {
     return isReadOnly() && partition < endOffsets.size() && endOffsets.get(partition) == 0;
   }
@@ -157,7 +171,10 @@ public record MirrorTopic(
     return withMarks(marks, ignoresMissedTombstones());
   }
 
-  /** Whether the operator has waived this one doubt for the planned promotion that is waiting. */
+  /**
+   * Returns whether the operator has allowed the pending planned promotion to proceed although the
+   * copy may have missed tombstones.
+   */
   public boolean ignoresMissedTombstones() {
     return promotion == Promotion.PLANNED && endOffsets.contains(IGNORES_TOMBSTONES);
   }

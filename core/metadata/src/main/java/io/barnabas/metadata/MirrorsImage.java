@@ -17,12 +17,11 @@ import org.pcollections.TreePSet;
 
 /**
  * The mirrors' part of the cluster metadata.
- *
- * @param topics by their ids here. A promoted topic stays until its mirror is deleted, even if the
- *     topic is deleted
- * @param usedIds the sources' topic ids that copies have had here. A second copy gets another id,
- *     because a broker that was away would take its old files for that copy's
- * @param groups by the names of the mirror and of the group
+ * @param topics the mirrored topics by their local IDs. A promoted topic stays until its mirror is
+ * deleted, even if the topic is deleted
+ * @param usedIds the source topic IDs that local copies have had. A second copy gets another ID,
+ * because a broker that was down would mistake its old files for that copy's
+ * @param groups the source groups by the name of the mirror and of the group
  */
 public record MirrorsImage(
     PSortedMap<String, Mirror> byName,
@@ -35,12 +34,12 @@ public record MirrorsImage(
           TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), TreePMap.empty());
 
   /**
-   * What a mirror remembers of one of its source's groups. It outlasts both the source and the
-   * active controller.
-   *
-   * @param latest the offsets that were last read at the source. A reset to before them is refused
+   * What a mirror remembers of one of its source's groups. It is stored in the metadata, so it
+   * survives the loss of the source and of the active controller.
+   * @param latest the offsets that were last read at the source. A reset to earlier offsets is
+   * refused
    * @param complete the offsets at a time up to which all topics are copied. A forced promotion
-   *     returns to them. Empty if the group had none then
+   * returns to them. Empty if the group had none then
    * @param completeAtMs that time, by the active controller's wall clock
    * @param settings the settings that the mirror has set, and so may change or delete
    */
@@ -49,9 +48,9 @@ public record MirrorsImage(
     public static final MirroredGroup EMPTY = new MirroredGroup(List.of(), List.of(), 0, Map.of());
 
     /**
-     * An offset as it was committed at the source. Lists of offsets are in {@link #ORDER}.
-     *
-     * @param topicId of the copy
+     * A group's offset as it was committed at the source. Lists of offsets are sorted by {@link
+     * #ORDER}.
+     * @param topicId the ID of the local copy of the topic
      */
     public record Offset(
         Uuid topicId, int partition, long offset, int leaderEpoch, String metadata) {
@@ -65,14 +64,20 @@ public record MirrorsImage(
       settings = Collections.unmodifiableMap(new TreeMap<>(settings));
     }
 
-    /** The latest offset in a partition; empty if the group has none there at the source. */
+    /**
+     * Returns the group's offset in a partition as last read at the source; empty if the group has
+     * no offset there.
+     */
     public OptionalLong latestOffset(Uuid topicId, int partition) {
       int index =
           Collections.binarySearch(latest, new Offset(topicId, partition, 0, 0, ""), Offset.ORDER);
       return index < 0 ? OptionalLong.empty() : OptionalLong.of(latest.get(index).offset());
     }
 
-    /** The time changes only with the complete offsets, so that an idle group causes no records. */
+    /**
+     * Returns a copy with new offsets. The time is updated only if the complete offsets have
+     * changed, so that an idle group causes no metadata records.
+     */
     public MirroredGroup withOffsets(List<Offset> newLatest, List<Offset> newComplete, long atMs) {
       long sinceMs = newComplete.equals(complete) ? completeAtMs : atMs;
       return new MirroredGroup(newLatest, newComplete, sinceMs, settings);
@@ -95,19 +100,22 @@ public record MirrorsImage(
     return statuses.getOrDefault(mirror, MirrorStatus.NEW);
   }
 
-  /** A topic that is copying or sealed. Empty for an ordinary topic, and for a promoted one. */
+  /**
+   * Returns the mirror state of a topic that is still a read-only copy. Empty for an ordinary
+   * topic, and for a promoted one.
+   */
   public Optional<MirrorTopic> topic(Uuid id) {
     return Optional.ofNullable(topics.get(id)).filter(MirrorTopic::isReadOnly);
   }
 
-  /** The topics of a mirror in all phases, in the order of their ids. */
+  /** Returns all topics of a mirror, including promoted ones, in the order of their IDs. */
   public Map<Uuid, MirrorTopic> topicsOf(String mirror) {
     Map<Uuid, MirrorTopic> found = new LinkedHashMap<>(topics);
     found.values().removeIf(topic -> !topic.mirror().equals(mirror));
     return found;
   }
 
-  /** The groups that a mirror remembers, by name. */
+  /** Returns what a mirror remembers of its source's groups, by group name. */
   public PSortedMap<String, MirroredGroup> groupsOf(String mirror) {
     return groups.getOrDefault(mirror, TreePMap.empty());
   }
@@ -117,8 +125,8 @@ public record MirrorsImage(
   }
 
   /**
-   * The offset that a group was last seen to have at the source. Empty unless the partition is a
-   * read-only copy, whose mirror therefore moves the group forward to that offset.
+   * Returns the offset that a group last had at the source, to which the mirror moves the local
+   * group forward. Empty if the partition is not a read-only copy, or no such offset is known.
    */
   public OptionalLong sourceOffset(String group, Uuid topicId, int partition) {
     return topic(topicId)
@@ -147,7 +155,10 @@ public record MirrorsImage(
     return value.isPresent() ? map.plus(key, value.get()) : map.minus(key);
   }
 
-  /** What a snapshot has for the subject of a change; empty if it has none. */
+  /**
+   * Returns the change that a snapshot would contain for the mirror, topic or group that the given
+   * change affects; empty if that item does not exist.
+   */
   public Optional<MirrorChange> present(MirrorChange about) {
     return switch (about) {
       case MirrorChange.Defined(String name, _) -> mirror(name).map(MirrorChange::of);
@@ -162,7 +173,7 @@ public record MirrorsImage(
     };
   }
 
-  /** The changes that lead to this from nothing, always in the same order. */
+  /** Returns the changes that rebuild this image from an empty one, always in the same order. */
   public List<MirrorChange> changes() {
     List<MirrorChange> changes = new ArrayList<>();
     byName.values().forEach(mirror -> changes.add(MirrorChange.of(mirror)));

@@ -14,7 +14,10 @@ final class PartitionCodec {
 
   private PartitionCodec() {}
 
-  /** Layout 1 adds the causes, and layout 2 the explicit facts about recovery. */
+  /**
+   * Serializes a PartitionChanged record in the given layout. Layout 1 adds the causes, and layout
+   * 2 the replicas' health and the ISR trust.
+   */
   static void write(RecordOutput out, MetadataRecord.PartitionChanged changed, int layout) {
     out.uuid(changed.topicId());
     out.int32(changed.partition());
@@ -24,7 +27,10 @@ final class PartitionCodec {
     }
   }
 
-  /** Has the same layouts as a change of a whole partition. */
+  /**
+   * Serializes a LeadersChanged record in the given layout. Layout 1 adds the causes, and layout 2
+   * the explicit ISR trust.
+   */
   static void write(RecordOutput out, MetadataRecord.LeadersChanged changed, int layout) {
     out.uuid(changed.topicId());
     out.list(changed.partitions(), (each, state) -> writeLeaderAndIsr(each, state, layout > 1));
@@ -34,11 +40,10 @@ final class PartitionCodec {
   }
 
   /**
-   * Writes a whole partition.
-   *
-   * @param isExplicit whether the layout ends with the replicas' states and the trust in the ISR.
-   *     The fields before them are the same in all layouts, and have {@link LegacyRecoveryCodec}'s
-   *     special values
+   * Serializes the whole state of a partition.
+   * @param isExplicit whether the layout ends with the replicas' health and the ISR trust. The
+   * fields before them are the same in all layouts, and use {@link LegacyRecoveryCodec}'s special
+   * values
    */
   static void write(RecordOutput out, PartitionImage state, boolean isExplicit) {
     writeBrokers(out, state.replicas());

@@ -9,22 +9,23 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The state of one partition.
- *
- * @param replicas the assigned replicas, the preferred leader first; those that are being added and
- *     those that are being removed are among them
- * @param directories the log directory of each replica, in their order; {@link #UNASSIGNED} where
- *     it is not known, as for a replica that is not intact
- * @param isr the in-sync replicas; never empty once the partition had one
- * @param elr the eligible leader replicas (KIP-966): out of the ISR, yet known to hold all that was
- *     acknowledged; none is in the ISR
- * @param lastKnownElr the last leader, kept while ISR and ELR are both gone
+ * The state of one partition in the cluster metadata.
+ * @param replicas the assigned replicas, the preferred leader first, including those that are being
+ * added or removed
+ * @param directories the data directory of each replica, in the same order; {@link #UNASSIGNED}
+ * where it is not known, as for a replica that is not intact
+ * @param isr the in-sync replicas; never empty once the partition has had one
+ * @param elr the eligible leader replicas (KIP-966), which are outside the ISR but known to have
+ * all acknowledged records
+ * @param lastKnownElr the last leader, kept while the ISR and the ELR are both gone
  * @param removingReplicas the replicas that a reassignment removes when it is complete
  * @param leader the leading broker, or {@link #NO_LEADER}
- * @param leaderEpoch grows with each change of the leader, and whenever the leader must begin anew
+ * @param leaderEpoch grows with each change of the leader, and whenever the leader must discard
+ * what it knows of its followers
  * @param partitionEpoch grows with each change
- * @param replicaStates of the replicas whose health has ever changed, in the order of the replicas
- * @param trust whether an election may rely on the ISR and the ELR
+ * @param replicaStates the health of the replicas whose health has ever changed, in the order of
+ * the replicas
+ * @param trust how far an election may rely on the ISR and the ELR
  */
 public record PartitionImage(
     List<Integer> replicas,
@@ -39,20 +40,23 @@ public record PartitionImage(
     int partitionEpoch,
     List<ReplicaState> replicaStates,
     IsrTrust trust) {
-  /** In place of a leader while there is none. */
+  /** The leader ID of a partition that has no leader. */
   public static final int NO_LEADER = -1;
 
-  /** In place of a directory that is not known. */
+  /** The directory ID of a replica whose data directory is not known. */
   public static final Uuid UNASSIGNED = Uuid.ZERO_UUID;
 
   /**
-   * So many leader epochs are left out when a replica leads that may lack acknowledged records. A
-   * log with later epochs than the metadata knows may still come back, and must not pass for one
-   * that agrees with the new records.
+   * The number of leader epochs that are skipped when a replica is elected that may lack
+   * acknowledged records. A log with later epochs than the metadata knows may still return, and
+   * must not be mistaken for one that agrees with the new records.
    */
   public static final int SKIPPED_EPOCHS = 1_000;
 
-  /** Copies the lists. Equal ones share one copy, as there may be a hundred thousand of them. */
+  /**
+   * Copies the lists. An ISR that equals the replicas shares their list, which saves memory with a
+   * hundred thousand partitions.
+   */
   public PartitionImage {
     replicas = List.copyOf(replicas);
     directories = List.copyOf(directories);
@@ -65,7 +69,9 @@ public record PartitionImage(
     trust = trust.equals(IsrTrust.FULL) ? IsrTrust.FULL : trust;
   }
 
-  /** A partition that is not being reassigned, in directories that are not known. */
+  /**
+   * Creates the state of a partition with no reassignment, no ELR, and unknown data directories.
+   */
   public PartitionImage(
       List<Integer> replicas, List<Integer> isr, int leader, int leaderEpoch, int partitionEpoch) {
     this(
@@ -84,9 +90,10 @@ public record PartitionImage(
   }
 
   /**
-   * How many replicas must be in sync for records to be acknowledged with acks=all; leaders and the
-   * controller go by the same number. Replicas that a reassignment adds do not count until it is
-   * complete. Otherwise a partition would take no records while they copy its log.
+   * Returns how many replicas must be in sync to acknowledge records with acks=all:
+   * min.insync.replicas, capped at the number of replicas. Leaders and the controller both use this
+   * number. Replicas that a reassignment is adding do not count, or else the partition would refuse
+   * records while they copy its log.
    */
   public static int enoughInSync(
       int minInsyncReplicas, List<Integer> replicas, List<Integer> adding) {
@@ -98,7 +105,7 @@ public record PartitionImage(
     return !addingReplicas.isEmpty() || !removingReplicas.isEmpty();
   }
 
-  /** The same, led in this way. */
+  /** Returns a copy of this partition with the given leader, ISR, ELR, epochs and ISR trust. */
   public PartitionImage led(MetadataRecord.LeaderAndIsr state) {
     return new PartitionImage(
         replicas,
@@ -115,7 +122,7 @@ public record PartitionImage(
         state.trust());
   }
 
-  /** The same with other directories and facts about recovery. */
+  /** Returns a copy of this partition with other directories, replica health and ISR trust. */
   PartitionImage with(List<Uuid> newDirectories, List<ReplicaState> states, IsrTrust newTrust) {
     return new PartitionImage(
         replicas,
@@ -132,18 +139,27 @@ public record PartitionImage(
         newTrust);
   }
 
-  /** The replicas' directories as a partition keeps them: an empty list if none is known. */
+  /**
+   * Returns the replicas' directories in the form that a partition stores: an empty list if all are
+   * unassigned.
+   */
   public static List<Uuid> unlessAllUnknown(Collection<Uuid> directories) {
     return directories.stream().allMatch(UNASSIGNED::equals) ? List.of() : List.copyOf(directories);
   }
 
-  /** The change to a higher leader epoch, under the same leader. */
+  /**
+   * Returns the change that raises this partition's leader epoch to the given value, and keeps its
+   * leader and ISR.
+   */
   public MetadataRecord.LeaderAndIsr inEpoch(int partition, int epoch) {
     return new MetadataRecord.LeaderAndIsr(
         partition, leader, isr, elr, epoch, partitionEpoch + 1, trust);
   }
 
-  /** Where a replica keeps its data, as far as it is known. */
+  /**
+   * Returns the ID of the data directory that holds a broker's replica, or {@link #UNASSIGNED} if
+   * it is not known.
+   */
   public Uuid directoryOf(int broker) {
     int place = replicas.indexOf(broker);
     return place < 0 || place >= directories.size() ? UNASSIGNED : directories.get(place);
@@ -167,39 +183,49 @@ public record PartitionImage(
     return stateOf(broker).health();
   }
 
-  /** As {@link ReplicaHealth#needsRepair}. */
+  /**
+   * Returns whether a broker's replica is corrupt or superseded, and so must be repaired or copied
+   * again before it may lead or join the ISR.
+   */
   public boolean needsRepair(int broker) {
     return healthOf(broker).needsRepair();
   }
 
-  /** The version that a broker's report about its replica names. */
+  /**
+   * Returns the current generation of a broker's replica and the leader epoch, which the broker
+   * includes when it reports the replica's health.
+   */
   public ReplicaVersion versionOf(int broker) {
     return new ReplicaVersion(stateOf(broker).generation(), leaderEpoch);
   }
 
-  /** Whether the controller has left a replica's health alone since a version. */
+  /** Returns whether the controller has not changed a replica's health since the given version. */
   public boolean isCurrent(int broker, ReplicaVersion version) {
     return stateOf(broker).generation() == version.generation()
         && !LegacyRecoveryCodec.mayBeMarkedAgain(this, broker, version);
   }
 
   /**
-   * Whether the leader must have all records that were acknowledged in a leader epoch: no unclean
-   * election and no restore has followed it.
+   * Returns whether no unclean election or restore has happened since a leader epoch, so that the
+   * leader must have all records that were acknowledged in that epoch.
    */
   public boolean isCleanSince(int epoch) {
     return epoch >= trust.uncleanEpoch() && !LegacyRecoveryCodec.hasSkippedEpochs(this, epoch);
   }
 
   /**
-   * As {@link #isCleanSince}, for a decision that deletes files. The epoch is that of a log, which
-   * may be newer than restored metadata.
+   * Returns whether it is certain that no unclean election or restore has happened since a leader
+   * epoch. This stricter test is for decisions that delete files, where the epoch comes from a log
+   * and may be newer than restored metadata.
    */
   public boolean isCertainlyCleanSince(int epoch) {
     return isCleanSince(epoch) && !LegacyRecoveryCodec.mayHaveSkippedEpochs(this, epoch);
   }
 
-  /** Whether the change from an earlier state has elected a replica that is known to be damaged. */
+  /**
+   * Returns whether the change from the given earlier state to this one has elected a replica that
+   * is known to be damaged.
+   */
   public boolean acceptsLossOf(PartitionImage before) {
     return healthOf(leader) == ReplicaHealth.LOSS_ACCEPTED
         && before.healthOf(leader) != ReplicaHealth.LOSS_ACCEPTED;

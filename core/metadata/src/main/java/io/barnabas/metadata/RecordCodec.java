@@ -27,10 +27,10 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Metadata records as bytes, for the quorum. Each record carries its kind, the version of that
+ * Serializes metadata records for the quorum. Each record carries its kind, the version of that
  * kind's layout, and its length. Kinds and layouts are never reused, so that the records of every
- * release stay readable. A kind or layout that this release does not know is refused, never
- * skipped. {@link RecordLayouts} says from when on each is written.
+ * release stay readable. An unknown kind or layout is refused, never skipped. {@link RecordLayouts}
+ * has the feature level from which each is written.
  */
 public final class RecordCodec {
   private static final int FORMAT = 2;
@@ -65,10 +65,9 @@ public final class RecordCodec {
   private RecordCodec() {}
 
   /**
-   * The bytes of a batch of records.
-   *
-   * @param level of {@code barnabas.version}: nodes of that level can read them
-   * @throws IllegalStateException if such nodes do not know one of the records
+   * Serializes a batch of metadata records.
+   * @param level the level of {@code barnabas.version} whose nodes must be able to read the result
+   * @throws IllegalStateException if nodes of that level do not know one of the records
    */
   public static byte[] encode(List<MetadataRecord> records, short level) {
     return encode(records, level, RecordLayouts.ALL);
@@ -82,10 +81,9 @@ public final class RecordCodec {
   }
 
   /**
-   * The records of a batch.
-   *
-   * @throws UnreadableMetadataException if the bytes are no such batch, or hold a record that this
-   *     release does not know
+   * Deserializes a batch of metadata records.
+   * @throws UnreadableMetadataException if the bytes are not such a batch, or contain a record that
+   * this release does not know
    */
   public static List<MetadataRecord> decode(byte[] bytes) {
     return RecordInput.readAll(
@@ -112,8 +110,8 @@ public final class RecordCodec {
   }
 
   /**
-   * Writes only the fields that tell a record from every other. Nodes of all releases compare
-   * digests of these bytes, so later layouts do not change them.
+   * Writes a record in its first layout, as input for the image's digest. Nodes of all releases
+   * compare digests of these bytes, so later layouts must not change them.
    */
   static void writeContent(RecordOutput out, MetadataRecord record) {
     out.count(writeBody(out, record, RecordLayouts::first));
@@ -121,9 +119,9 @@ public final class RecordCodec {
 
   /**
    * Writes the fields of a record.
-   *
-   * @param layouts the layout to write for each kind; a field is left out below its own
-   * @return the kind
+   * @param layouts gives the layout to write for each kind; fields that were added in later layouts
+   * are omitted
+   * @return the number of the record's kind
    */
   private static int writeBody(RecordOutput body, MetadataRecord record, IntUnaryOperator layouts) {
     return switch (record) {

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
-/** Reads the format of {@link RecordOutput}. Allocates no more than the input's bytes can fill. */
+/**
+ * Reads the binary format of {@link RecordOutput}. It never allocates more than the input's bytes
+ * can fill, so a corrupt length cannot exhaust the heap.
+ */
 public final class RecordInput {
   private final ByteBuffer bytes;
 
@@ -20,9 +23,9 @@ public final class RecordInput {
   }
 
   /**
-   * Reads a value with {@code body}, which must use all bytes.
-   *
-   * @throws UnreadableMetadataException if they end too early or too late
+   * Deserializes a value with {@code body}, which must consume all of the bytes.
+   * @throws UnreadableMetadataException if the bytes are malformed, end too early or have a
+   * remainder
    */
   public static <T> T readAll(byte[] bytes, String what, Function<RecordInput, T> body) {
     RecordInput in = new RecordInput(bytes);
@@ -38,7 +41,7 @@ public final class RecordInput {
     }
   }
 
-  /** A number from 0 to the greatest int. */
+  /** Reads an unsigned varint between 0 and Integer.MAX_VALUE. */
   public int count() {
     long value = 0;
     for (int shift = 0; shift < 35; shift += 7) {
@@ -54,7 +57,7 @@ public final class RecordInput {
     throw new IllegalArgumentException("A count beyond 2147483647");
   }
 
-  /** The constant whose ordinal was written as a count. */
+  /** Reads an ordinal as an unsigned varint, and returns the enum constant that has it. */
   <E extends Enum<E>> E constant(List<E> constants) {
     int ordinal = count();
     if (ordinal >= constants.size()) {

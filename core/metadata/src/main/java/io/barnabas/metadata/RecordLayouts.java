@@ -3,15 +3,14 @@ package io.barnabas.metadata;
 import java.util.List;
 
 /**
- * In which layouts records are written, by the level of {@code barnabas.version}: a node of an
- * older release must read all that is written until the cluster has left its level. All layouts up
- * to the newest one are read at any level.
- *
- * @param newer the layouts that came after the first release; a new kind of records has layout 0
- *     here
+ * The table of which layout of each metadata record is written at each level of {@code
+ * barnabas.version}. Nodes of an older release must be able to read everything that is written
+ * while the cluster is at their level. All known layouts are read at any level.
+ * @param newer the layouts that were added after the first release; a new kind of record is listed
+ * with layout 0
  */
 record RecordLayouts(List<Since> newer) {
-  /** Kinds from 1 to this one are of the first release. */
+  /** The highest kind number that the first release knew. Its kinds are numbered from 1. */
   private static final int LAST_FIRST_KIND = 19;
 
   /**
@@ -39,7 +38,7 @@ record RecordLayouts(List<Since> newer) {
               new Since(RecordCodec.BROKER_REGISTERED, 4, ReleaseLevels.HISTORY),
               new Since(RecordCodec.BROKER_CHANGED, 2, ReleaseLevels.HISTORY)));
 
-  /** A layout of a kind of records may be written from a level on. */
+  /** States that a layout of a record kind may be written from a feature level on. */
   record Since(int kind, int layout, short level) {}
 
   RecordLayouts {
@@ -47,10 +46,9 @@ record RecordLayouts(List<Since> newer) {
   }
 
   /**
-   * The layout in which a record is written.
-   *
-   * @throws IllegalStateException if nodes of that level do not know the kind: a decision must not
-   *     make such records
+   * Returns the layout in which records of a kind are written at a feature level.
+   * @throws IllegalStateException if nodes of that level do not know the kind; a command must not
+   * produce such records
    */
   int at(short level, int kind) {
     int layout = newest(kind, level);
@@ -62,7 +60,7 @@ record RecordLayouts(List<Since> newer) {
     return layout;
   }
 
-  /** The layout of a kind in the release that brought the kind. */
+  /** Returns the layout that a record kind had in the release that introduced the kind. */
   static int first(int kind) {
     return Math.max(0, ofFirstRelease(kind));
   }
@@ -72,9 +70,9 @@ record RecordLayouts(List<Since> newer) {
   }
 
   /**
-   * Whether logs may have records that nodes of a level cannot read, when the cluster has reached
-   * another level. The records of delegation tokens do not count, because the image says whether a
-   * cluster had any.
+   * Returns whether a cluster that has reached one feature level may have written records that
+   * nodes of a lower level cannot read. Records of delegation tokens do not count, because the
+   * image says whether the cluster has had any.
    */
   boolean hasNewerThan(short level, short reached) {
     return newer.stream()

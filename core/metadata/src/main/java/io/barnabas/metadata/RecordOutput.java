@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
 
-/** Builds the bytes of records. Numbers are big-endian; counts and lengths are unsigned varints. */
+/**
+ * Serializes the fields of metadata records into a growing byte array. Numbers are big-endian;
+ * counts and lengths are unsigned varints.
+ */
 public final class RecordOutput {
   private static final int FIRST_SIZE = 128;
 
@@ -73,7 +76,7 @@ public final class RecordOutput {
     writeAll(value, value.length);
   }
 
-  /** Writes the bytes of another output, as {@link #blob(byte[])} does. */
+  /** Writes the content of another output as a length-prefixed byte array. */
   public void blob(RecordOutput value) {
     count(value.length);
     writeAll(value.bytes, value.length);
@@ -101,7 +104,7 @@ public final class RecordOutput {
     count(value.ordinal());
   }
 
-  /** Writes the entries in the map's order. */
+  /** Writes the number of entries, followed by each key and value in the map's iteration order. */
   public <K, V> void map(
       Map<K, V> map, BiConsumer<RecordOutput, K> key, BiConsumer<RecordOutput, V> value) {
     count(map.size());

@@ -9,62 +9,81 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The settings that a cluster keeps out of its metadata until {@code barnabas.version} is at the
- * level of the release that brought them. New kinds and layouts of metadata records have their
- * levels in {@link RecordLayouts}.
+ * The levels of {@code barnabas.version} at which features and topic settings become available. A
+ * cluster keeps them out of its metadata until it has reached the level of the release that
+ * introduced them. The levels of record kinds and layouts are in {@link RecordLayouts}.
  */
 public final class ReleaseLevels {
-  /** The level from which on a cluster may have delegation tokens. */
+  /** The first feature level at which a cluster may have delegation tokens. */
   public static final short DELEGATION_TOKENS = 1;
 
-  /** The level from which on times and causes are stored, and the cluster keeps a history. */
+  /**
+   * The first feature level at which the times and causes of changes are stored, and the cluster
+   * keeps an event history.
+   */
   public static final short HISTORY = 2;
 
-  /** The level from which on the cluster has a {@link BalancerImage}. */
+  /**
+   * The first feature level at which the cluster metadata stores the balancer's state, the {@link
+   * BalancerImage}.
+   */
   public static final short BALANCER = 2;
 
-  /** The level from which on the cluster remembers the IDs of deleted topics. */
+  /** The first feature level at which the cluster remembers the IDs of deleted topics. */
   public static final short DELETED_TOPICS = 4;
 
-  /** The level from which on a cluster may have share groups. */
+  /** The first feature level at which a cluster may have share groups. */
   public static final short SHARE_GROUPS = 2;
 
-  /** The level from which on a cluster may have mirrors. */
+  /** The first feature level at which a cluster may have mirrors. */
   public static final short MIRRORS = 2;
 
   /**
-   * The level from which on mirrors remember gaps, the offsets and settings of the source's groups,
-   * and what a promotion is to do with offsets.
+   * The first feature level at which mirrors store gaps, the offsets and settings of the source's
+   * groups, and what a promotion is to do with offsets.
    */
   public static final short MIRROR_MEMORY = 4;
 
-  /** The level from which on topics may use tiered storage. */
+  /** The first feature level at which topics may use tiered storage. */
   public static final short TIERED_STORAGE = 2;
 
-  /** The level from which on {@link RemoteSegmentsTopic#RESOURCE} has hidden settings. */
+  /**
+   * The first feature level at which facts about the bucket are stored as hidden settings of {@link
+   * RemoteSegmentsTopic#RESOURCE}.
+   */
   public static final short BUCKET_FACTS = 4;
 
-  /** The level from which on every coordinator of remote segments can list lost ones again. */
+  /**
+   * The first feature level at which every coordinator of remote segments can list lost segments
+   * again.
+   */
   public static final short RELISTING = 4;
 
-  /** The level from which on topics may have the schema IDs of their records checked. */
+  /** The first feature level at which topics may have the schema IDs of their records validated. */
   public static final short SCHEMA_VALIDATION = 3;
 
-  /** The level from which on the schema registry writes contexts, aliases and further configs. */
+  /**
+   * The first feature level at which the schema registry writes contexts, aliases and further
+   * configs.
+   */
   public static final short SCHEMA_CONTEXTS = 4;
 
   /**
-   * The level from which on the metadata has the health and the generation of each replica, and
+   * The first feature level at which the metadata stores each replica's health and generation, and
    * crashed replicas are compared before one is elected.
    */
   public static final short REPLICA_HEALTH = 4;
 
-  /** The level from which on a topic stores any compression level, and the like. */
+  /**
+   * The first feature level at which a topic may store any value of the compression levels,
+   * preallocation and similar tuning settings.
+   */
   private static final short STORAGE_TUNING = 3;
 
   /**
-   * The only values of these settings below that level; none if the name was unknown. Controllers
-   * of earlier releases refuse every change of a topic that has another value.
+   * The only values that each tuning setting may have below feature level {@link #STORAGE_TUNING};
+   * none if earlier releases did not know the setting. Their controllers refuse every change of a
+   * topic that has another value.
    */
   private static final Map<String, Set<String>> EARLIER_TUNING =
       Map.of(
@@ -78,15 +97,16 @@ public final class ReleaseLevels {
           "value.schema.validation", Set.of());
 
   /**
-   * The level from which on the balancer remembers what an emergency has changed, and for how long
-   * a voter has been silent, and dedicated controllers can be in maintenance.
+   * The first feature level at which the balancer stores what it has changed to replace lost
+   * replicas and voters, and for how long a voter has been silent. Dedicated controllers can be in
+   * maintenance from this level on.
    */
   public static final short BALANCER_MEMORY = 3;
 
   /**
-   * Settings of topics since level 1. At that level each has only its default, so nothing is lost
-   * if it is not stored. Controllers of the first release refuse every change of a topic that has
-   * one.
+   * The topic settings that were introduced with feature level 1. At that level each can have only
+   * its default, so nothing is lost by not storing it. Controllers of the first release refuse
+   * every change of a topic that has one.
    */
   private static final Set<String> TOPIC_SETTINGS =
       Set.of(
@@ -104,32 +124,50 @@ public final class ReleaseLevels {
 
   private ReleaseLevels() {}
 
-  /** Whether the active controller can carry moves out, and keep brokers in maintenance. */
+  /**
+   * Returns whether the cluster's feature level allows the balancer to execute moves and keep
+   * brokers in maintenance.
+   */
   public static boolean hasBalancer(ClusterImage image) {
     return Features.release(image) >= BALANCER;
   }
 
-  /** Whether the cluster is at {@link #BALANCER_MEMORY}. */
+  /**
+   * Returns whether the cluster's feature level lets the balancer store displaced pins and the
+   * state of voters ({@link #BALANCER_MEMORY}).
+   */
   public static boolean hasBalancerMemory(ClusterImage image) {
     return Features.release(image) >= BALANCER_MEMORY;
   }
 
-  /** Whether the cluster is at {@link #BUCKET_FACTS}. */
+  /**
+   * Returns whether the cluster's feature level allows storing facts about the bucket in the
+   * metadata ({@link #BUCKET_FACTS}).
+   */
   public static boolean hasBucketFacts(ClusterImage image) {
     return Features.release(image) >= BUCKET_FACTS;
   }
 
-  /** Whether the cluster is at {@link #MIRROR_MEMORY}. */
+  /**
+   * Returns whether the cluster's feature level lets mirrors store gaps and the source's groups
+   * ({@link #MIRROR_MEMORY}).
+   */
   public static boolean hasMirrorMemory(ClusterImage image) {
     return Features.release(image) >= MIRROR_MEMORY;
   }
 
-  /** Whether the cluster is at {@link #REPLICA_HEALTH}. */
+  /**
+   * Returns whether the cluster's feature level stores each replica's health and generation ({@link
+   * #REPLICA_HEALTH}).
+   */
   public static boolean hasReplicaHealth(ClusterImage image) {
     return Features.release(image) >= REPLICA_HEALTH;
   }
 
-  /** Whether the active controller is of a release that can elect a follower by its log. */
+  /**
+   * Returns whether the active controller runs a release that can elect a follower by comparing the
+   * replicas' logs.
+   */
   public static boolean comparesLogs(ClusterImage image) {
     return hasReplicaHealth(image)
         || Stream.ofNullable(image.controllers().get(image.activeController().id()))
@@ -138,7 +176,10 @@ public final class ReleaseLevels {
                 range.name().equals(Features.RELEASE) && range.maxLevel() >= REPLICA_HEALTH);
   }
 
-  /** Leaves out the settings of a topic that the cluster does not store yet. */
+  /**
+   * Removes from a map of topic settings those that the cluster's feature level does not allow to
+   * be stored yet.
+   */
   public static void removeNewer(ClusterImage image, Map<String, String> topicSettings) {
     if (Features.release(image) < 1) {
       topicSettings.keySet().removeAll(TOPIC_SETTINGS);
@@ -148,7 +189,10 @@ public final class ReleaseLevels {
     }
   }
 
-  /** Why a cluster cannot go back to a level, as a sentence for the operator. */
+  /**
+   * Returns a sentence for the operator that says why the cluster cannot be downgraded to a feature
+   * level; empty if it can.
+   */
   public static Optional<String> obstacleBelow(ClusterImage image, short level) {
     if (RecordLayouts.ALL.hasNewerThan(level, Features.release(image))) {
       return Optional.of(

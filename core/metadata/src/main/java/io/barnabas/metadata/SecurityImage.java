@@ -10,11 +10,10 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The ACLs, the quotas, the credentials of users, and the delegation tokens.
- *
- * @param aclIndex the same ACLs, for the authorizer
- * @param delegationTokens by their ids; an expired token stays until the controller removes it
- * @param hadDelegationTokens whether the cluster has ever had such a token
+ * The security part of the cluster metadata: ACLs, quotas, SCRAM credentials and delegation tokens.
+ * @param aclIndex the same ACLs, indexed for the authorizer
+ * @param delegationTokens the tokens by ID; an expired token stays until the controller removes it
+ * @param hadDelegationTokens whether the cluster has ever had a delegation token
  */
 public record SecurityImage(
     PMap<Uuid, AclBinding> acls,
@@ -24,7 +23,6 @@ public record SecurityImage(
     PMap<String, DelegationTokenImage> delegationTokens,
     boolean hadDelegationTokens) {
 
-  /** No rules, no quotas, no credentials, no tokens. */
   public static final SecurityImage EMPTY =
       new SecurityImage(
           HashTreePMap.empty(),
@@ -96,31 +94,45 @@ public record SecurityImage(
             .orElseGet(() -> delegationTokens.minus(record.id())));
   }
 
-  /** The same in a cluster that has had delegation tokens, and has these now. */
+  /**
+   * Returns a copy with these delegation tokens, which also records that the cluster has had
+   * tokens.
+   */
   SecurityImage withDelegationTokens(PMap<String, DelegationTokenImage> tokens) {
     return new SecurityImage(acls, aclIndex, quotas, scramCredentials, tokens, true);
   }
 
-  /** The metadata record that creates a delegation token; null if no token has this id. */
+  /**
+   * Returns the metadata record that would recreate an existing delegation token; null if no token
+   * has this ID.
+   */
   @Nullable MetadataRecord delegationTokenRecord(String id) {
     DelegationTokenImage token = delegationTokens.get(id);
     return token == null ? null : new MetadataRecord.DelegationTokenChanged(id, Optional.of(token));
   }
 
-  /** The metadata record that creates a rule; null if no rule has this id. */
+  /**
+   * Returns the metadata record that would recreate an existing ACL; null if no ACL has this ID.
+   */
   @Nullable MetadataRecord aclRecord(Uuid id) {
     AclBinding binding = acls.get(id);
     return binding == null ? null : new MetadataRecord.AclAdded(id, binding);
   }
 
-  /** The metadata record that creates a quota; null if there is no such quota. */
+  /**
+   * Returns the metadata record that would recreate an existing quota; null if there is no such
+   * quota.
+   */
   @Nullable MetadataRecord quotaRecord(ClientQuotaEntity entity, String key) {
     PMap<String, Double> found = quotas.get(entity);
     Double value = found == null ? null : found.get(key);
     return value == null ? null : new MetadataRecord.QuotaChanged(entity, key, Optional.of(value));
   }
 
-  /** The metadata record that creates a credential; null if there is no such credential. */
+  /**
+   * Returns the metadata record that would recreate an existing SCRAM credential; null if there is
+   * no such credential.
+   */
   @Nullable MetadataRecord credentialRecord(MetadataRecord.ScramUser user) {
     StoredScramCredential credential = scramCredentials.get(user);
     return credential == null
@@ -136,9 +148,8 @@ public record SecurityImage(
     private final int iterations;
 
     /**
-     * As derived from the password.
-     *
-     * @param iterations how often it was hashed
+     * Creates a credential from the values that were derived from the password.
+     * @param iterations how often the password was hashed
      */
     public StoredScramCredential(byte[] salt, byte[] storedKey, byte[] serverKey, int iterations) {
       this.salt = salt.clone();
@@ -152,12 +163,12 @@ public record SecurityImage(
       return salt.clone();
     }
 
-    /** The key that checks the client's proof. */
+    /** Returns SCRAM's StoredKey, with which the server verifies the client's proof. */
     public byte[] storedKey() {
       return storedKey.clone();
     }
 
-    /** The key with which the server proves itself. */
+    /** Returns SCRAM's ServerKey, with which the server authenticates itself to the client. */
     public byte[] serverKey() {
       return serverKey.clone();
     }
@@ -180,7 +191,7 @@ public record SecurityImage(
       return 31 * Arrays.hashCode(salt) + iterations;
     }
 
-    /** Shows nothing that helps to guess the password. */
+    /** Omits the salt and the keys, which would help to guess the password. */
     @Override
     public String toString() {
       return "StoredScramCredential[iterations=%s]".formatted(iterations);

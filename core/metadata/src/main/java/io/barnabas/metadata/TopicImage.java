@@ -16,9 +16,9 @@ public record TopicImage(String name, Uuid id, PMap<Integer, PartitionImage> par
   }
 
   /**
-   * The records that raise leader epochs, under the same leaders.
-   *
-   * @param least a partition's lowest new epoch, from its number and its present epoch
+   * Returns the records that raise the leader epochs of this topic's partitions without changing
+   * their leaders.
+   * @param least gives a partition's minimum new epoch from its number and its current epoch
    */
   public List<MetadataRecord> raisingEpochs(Cause.Type cause, IntBinaryOperator least) {
     List<MetadataRecord.LeaderAndIsr> raised = new ArrayList<>();

@@ -6,8 +6,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * The topic with the state of transactions. It must be compacted, or it would forget transactions
- * that are open.
+ * Describes {@code __transaction_state}, the internal topic with the state of transactions. It must
+ * be compacted, because retention would delete the state of open transactions.
  */
 public final class TransactionTopic {
   public static final String NAME = Topic.TRANSACTION_STATE_TOPIC_NAME;
@@ -19,19 +19,23 @@ public final class TransactionTopic {
 
   private TransactionTopic() {}
 
-  /** Whether a topic with these settings of its own keeps its records. */
+  /**
+   * Returns whether these topic-level settings are safe for the transaction state topic: its
+   * cleanup policy must be exactly "compact".
+   */
   public static boolean isFit(Map<String, String> own) {
     return COMPACT.equals(own.get(CLEANUP_POLICY));
   }
 
-  /** The topic, if it is there and fit. */
+  /** Returns the transaction state topic if it exists and is compacted. */
   public static Optional<TopicImage> find(ClusterImage image) {
     return image.topicByName(NAME).filter(_ -> isFit(ownSettings(image)));
   }
 
   /**
-   * Whether a topic of this name exists and is not fit. In the first release a client's Metadata
-   * request could create such a topic. It has never held a transaction.
+   * Returns whether a topic with the transaction state topic's name exists but is not compacted,
+   * and must be replaced. In the first release a client's Metadata request could create such a
+   * topic; it has never held a transaction.
    */
   public static boolean isInTheWay(ClusterImage image) {
     return image.topicByName(NAME).isPresent() && find(image).isEmpty();
@@ -42,8 +46,8 @@ public final class TransactionTopic {
   }
 
   /**
-   * Whether transactions may begin. Nodes of the first release would load the offsets of aborted
-   * ones as committed.
+   * Returns whether the cluster's feature level allows transactions. Nodes of the first release
+   * would load the offsets of aborted transactions as committed.
    */
   public static boolean mayBeUsed(ClusterImage image) {
     return mayBeUsed(Features.release(image));

@@ -1,8 +1,8 @@
 package io.barnabas.metadata;
 
 /**
- * Bytes that should hold metadata records or an image do not, or hold a kind of metadata record
- * that this release does not know. A node must not go on without that metadata record.
+ * Thrown if stored metadata records or an image are corrupt, or contain a kind of record that this
+ * release does not know. A node must not continue without that record.
  */
 public final class UnreadableMetadataException extends RuntimeException {
   public UnreadableMetadataException(String message) {

@@ -13,15 +13,19 @@ import java.lang.reflect.ParameterizedType;
  * @param <R> the record of the response
  */
 public interface OperationRequest<R> {
-  /** The limit for a request's JSON. */
+  /** The maximum size of an operation request's JSON. */
   int MAX_BYTES = 256 << 10;
 
-  /** The limit for an operation that only nodes send. One carries a schema. */
+  /**
+   * The higher size limit for the JSON of an operation that only nodes send. One such operation
+   * carries a schema.
+   */
   int MAX_BYTES_OF_NODES = 5 << 20;
 
   /**
-   * Identifies a request on the wire. Without this, it has its record's simple name and version 0.
-   * A request needs a new version if older nodes would misread it; they then refuse it.
+   * Gives a request an explicit wire name and version. Without this annotation, it has its record's
+   * simple name and version 0. A request needs a new version if older nodes would misread it; they
+   * then refuse it.
    */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.TYPE)
@@ -31,7 +35,10 @@ public interface OperationRequest<R> {
     int version() default 0;
   }
 
-  /** The name, followed by a slash and the version unless that is 0. */
+  /**
+   * Returns the name that identifies a request type on the wire, followed by a slash and the
+   * version unless that is 0.
+   */
   static String wireName(Class<?> type) {
     Named named = type.getAnnotation(Named.class);
     if (named == null) {

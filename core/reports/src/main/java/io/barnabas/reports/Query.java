@@ -6,6 +6,9 @@ package io.barnabas.reports;
  * @param <R> the report's record
  */
 public interface Query<R> extends OperationRequest<R> {
-  /** The limit for a response's JSON. A report that can grow shortens itself, and says so. */
+  /**
+   * The maximum size of a report's JSON. A report that can grow must truncate its lists, and
+   * indicate that it has.
+   */
   int MAX_REPORT_BYTES = 2 << 20;
 }

@@ -1,9 +1,9 @@
 /**
- * Queries about what only a node knows, and the reports that they return.
- *
- * <p>Owns the records that nodes and administrators exchange, one package for each subject. The
- * components of these records are the keys of their JSON, and nodes of different releases must
- * understand each other: rename nothing, and make a new component optional. Start at {@link
+ * Owns the queries about what only a node knows, and the reports that they return, with one package
+ * for each subject.
+ * <p>All are immutable records, which travel as JSON in tagged fields of DescribeCluster. Their
+ * components are the JSON keys, and nodes of different releases must understand each other: rename
+ * nothing, and make a new component optional. Start at {@link
  * io.barnabas.reports.OperationRequest}.
  */
 @NullMarked

@@ -43,9 +43,9 @@ public record AllocateProducerIds(int brokerId, long brokerEpoch)
   }
 
   /**
-   * The ids from {@code firstId} on, {@code length} of them.
-   *
-   * @param message why none were given
+   * The response to a request for producer IDs: {@code length} consecutive IDs that start at {@code
+   * firstId}.
+   * @param message why the request was refused; empty on success
    * @param firstId -1 if refused
    * @param length 0 if refused
    */

@@ -17,16 +17,17 @@ import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
 
 /**
- * A broker reports its state and its wish: to take part, to be left out, or to stop.
- *
- * @param appliedVersion the version of the newest image that it has
- * @param wantFence whether it wants to lead nothing for now; it goes on leading partitions that no
- *     other broker can lead, and then it is not fenced
- * @param wantShutDown whether it wants to stop once it leads nothing
- * @param offlineDirectories its log directories that have failed
- * @param cordonedDirectories its directories that take no new replicas; empty if it does not say
- * @param fullDirectories its directories without free space for more records. Other brokers are to
- *     lead the partitions there
+ * The command for a broker's heartbeat, in which the broker reports its disks and asks to be
+ * unfenced, to be fenced, or to shut down.
+ * @param appliedVersion the version of the newest image that the broker has
+ * @param wantFence whether it asks to lead nothing for now. If no other broker can lead some
+ * partition, it keeps leading that one and is not fenced
+ * @param wantShutDown whether it asks to stop once it leads nothing
+ * @param offlineDirectories its data directories that have failed
+ * @param cordonedDirectories its directories that get no new replicas; empty if the heartbeat does
+ * not say
+ * @param fullDirectories its directories without free space for more records. Other brokers should
+ * lead the partitions there
  */
 public record BrokerHeartbeat(
     int id,
@@ -50,10 +51,10 @@ public record BrokerHeartbeat(
   }
 
   /**
-   * Changes nothing, as a rule.
-   *
+   * Decides the heartbeat. Usually there are no records; if the broker's state or directories have
+   * changed, the records include the resulting elections.
    * @throws BrokerIdNotRegisteredException if there is no such broker
-   * @throws StaleBrokerEpochException if it has been registered again since
+   * @throws StaleBrokerEpochException if it has registered again since
    */
   @Override
   public Decision<Heard> decide(ClusterImage image, long nowMs) {
@@ -84,7 +85,10 @@ public record BrokerHeartbeat(
     return new Decision<>(records, new Heard(caughtUp, next.fenced(), next.shouldShutDown()));
   }
 
-  /** The response while this heartbeat's changes are not committed; empty if it will be refused. */
+  /**
+   * Returns the response that reflects the broker's current state, for use while this heartbeat's
+   * changes are not committed; empty if the heartbeat will be refused.
+   */
   public Optional<Heard> undecided(ClusterImage image) {
     return image
         .broker(id)
@@ -128,7 +132,7 @@ public record BrokerHeartbeat(
     return new State(false, false, wantFence, false);
   }
 
-  /** Why the broker has this state, if it had another one. */
+  /** Returns the cause to record if this heartbeat moves the broker to the given state. */
   private Cause.Type causeOf(BrokerImage broker, State next) {
     if (broker.fenced()) {
       return Cause.Type.HEARTBEAT;
@@ -161,8 +165,9 @@ public record BrokerHeartbeat(
   }
 
   /**
-   * The same broker without its failed directories, which may come back. If all have failed, the
-   * broker keeps its list: an empty list would mean that its directories are unknown.
+   * Returns the broker with its failed directories moved to its former directories, since they may
+   * return. If all have failed, the broker is unchanged, because an empty list would mean that its
+   * directories are unknown.
    */
   private BrokerImage withoutOffline(BrokerImage broker) {
     if (hasNoDirectoryLeft(broker)
@@ -183,11 +188,10 @@ public record BrokerHeartbeat(
   }
 
   /**
-   * How the broker stands with the cluster.
-   *
-   * @param caughtUp whether it knows of its own registration
-   * @param fenced whether it leads nothing and clients are not told of it
-   * @param shouldShutDown whether it leads nothing any longer, so that it can stop
+   * The controller's response to a heartbeat.
+   * @param caughtUp whether the broker's metadata includes its own registration
+   * @param fenced whether it leads nothing and is hidden from clients
+   * @param shouldShutDown whether it no longer leads anything, so that it can stop
    */
   public record Heard(boolean caughtUp, boolean fenced, boolean shouldShutDown) {}
 }

@@ -11,12 +11,11 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The defaults for all nodes of a cluster. Once it has three brokers, a record is on two of three
- * before it is acknowledged.
- *
- * <p>The minimum of in-sync replicas is a setting of the cluster, not of a node's file, because the
- * controller must use the same number as the leaders. While fewer are in sync, the replicas that
- * left stay eligible to lead.
+ * The cluster-wide defaults for replication. Once the cluster has three brokers, new topics get
+ * three replicas, and min.insync.replicas becomes 2.
+ * <p>min.insync.replicas is a setting of the cluster, not of a node's file, because the controller
+ * must use the same number as the leaders. While fewer replicas are in sync, those that have left
+ * the ISR stay eligible to lead.
  */
 public final class ClusterDefaults {
   private static final int ENOUGH_BROKERS = 3;
@@ -29,11 +28,11 @@ public final class ClusterDefaults {
   private ClusterDefaults() {}
 
   /**
-   * The first metadata records of a new active controller.
-   *
-   * @param minInsyncReplicas the value in the controller's own file, if it has one. It counts only
-   *     as long as the cluster has no such setting
-   * @param unclean whether elections may be unclean, in the same way
+   * Returns the records that set missing cluster-wide defaults when a controller becomes active.
+   * @param minInsyncReplicas the value in the controller's own file, if any. It is used only if the
+   * cluster has no such setting yet
+   * @param unclean the file's value of unclean.leader.election.enable, which is used in the same
+   * way
    */
   public static List<MetadataRecord> atActivation(
       ClusterImage image, Optional<String> minInsyncReplicas, Optional<String> unclean) {
@@ -49,7 +48,10 @@ public final class ClusterDefaults {
     return records;
   }
 
-  /** The defaults that change because the cluster has enough brokers now. */
+  /**
+   * Returns the records that set the default min.insync.replicas to 2 if the cluster has three
+   * brokers and no such setting yet. Existing topics with two replicas get 1 as their own setting.
+   */
   public static List<MetadataRecord> ofBrokers(ClusterImage image) {
     if (!hasEnoughBrokers(image) || isSet(image)) {
       return List.of();
@@ -69,8 +71,9 @@ public final class ClusterDefaults {
   }
 
   /**
-   * With the new minimum, a partition with two replicas would refuse acks=all during each restart.
-   * Internal topics take the new minimum, because the balancer gives them a third replica.
+   * Returns whether a topic must keep min.insync.replicas=1 when the default rises. With the new
+   * default, a partition with two replicas would refuse acks=all during each restart. Internal
+   * topics use the new default, because the balancer gives them a third replica.
    */
   private static boolean keepsMinimum(TopicImage topic) {
     return !TopicImage.isInternal(topic.name())
@@ -82,7 +85,7 @@ public final class ClusterDefaults {
     return minInsyncReplicas(image).isPresent();
   }
 
-  /** How many replicas must be in sync where a topic does not say; empty if nothing says so. */
+  /** Returns the cluster-wide default of min.insync.replicas; empty if it is not set. */
   public static Optional<String> minInsyncReplicas(ClusterImage image) {
     return Optional.ofNullable(image.configsOf(ALL_BROKERS).get(Elections.MIN_INSYNC_REPLICAS));
   }
@@ -95,7 +98,10 @@ public final class ClusterDefaults {
     return image.brokers().size() >= ENOUGH_BROKERS;
   }
 
-  /** How many replicas a new topic gets. Fenced brokers count, too. */
+  /**
+   * Returns the default replication factor of new topics: 3 if at least three brokers are
+   * registered, including fenced ones, and otherwise 1.
+   */
   public static int replicationFactor(ClusterImage image) {
     return hasEnoughBrokers(image) ? REPLICATION_FACTOR : 1;
   }

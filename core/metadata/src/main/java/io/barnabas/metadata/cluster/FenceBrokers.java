@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Fences brokers that are gone: other brokers lead their partitions. Skips incarnations that are
- * not the newest, or are fenced already.
+ * The command that fences brokers whose sessions have ended, and elects other leaders for their
+ * partitions. It skips brokers that have registered again or are already fenced.
  */
 public record FenceBrokers(List<Incarnation> brokers) implements Command<List<Integer>> {
   public FenceBrokers {
@@ -26,7 +26,7 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
     return true;
   }
 
-  /** Responds with the brokers that were fenced. */
+  /** Fences the brokers, and responds with the IDs of those that were newly fenced. */
   @Override
   public Decision<List<Integer>> decide(ClusterImage image, long nowMs) {
     List<MetadataRecord> records = new ArrayList<>();
@@ -58,9 +58,8 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
   }
 
   /**
-   * A broker as of one registration.
-   *
-   * @param cause why it counts as gone; about this broker
+   * One registration of a broker that is to be fenced.
+   * @param cause why the broker counts as gone; its node is the broker's ID
    */
   public record Incarnation(long epoch, Cause cause) {
     public int id() {

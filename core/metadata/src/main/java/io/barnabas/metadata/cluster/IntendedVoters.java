@@ -7,24 +7,26 @@ import java.util.List;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The voters that the nodes' files ask for. The active controller adds them to its description of
- * the quorum; Kafka has no such fields, and its clients read past them.
- *
+ * The voters that the nodes' configuration files call for. The active controller adds them to its
+ * DescribeQuorum response as tagged fields, which Kafka's clients ignore.
  * @param controllers the nodes that last started with the controller role
  * @param named the nodes in the active controller's {@code controller.quorum.voters}
- * @param bootstrapServers how many addresses its {@code controller.quorum.bootstrap.servers} has
+ * @param bootstrapServers the number of addresses in its {@code
+ * controller.quorum.bootstrap.servers}
  */
 public record IntendedVoters(List<Integer> controllers, List<Integer> named, int bootstrapServers) {
-  /** What a node reports that does not have these fields. */
+  /** The value for a response that lacks the tagged fields with the intended voters. */
   public static final IntendedVoters UNKNOWN = new IntendedVoters(List.of(), List.of(), 0);
 
-  /** Sorts the lists. */
   public IntendedVoters {
     controllers = controllers.stream().sorted().toList();
     named = named.stream().sorted().toList();
   }
 
-  /** The registered controllers of an image, and the voters of a file. */
+  /**
+   * Combines the image's registered controllers with the voter settings from the active
+   * controller's configuration file.
+   */
   public static IntendedVoters of(ClusterImage image, List<Integer> named, int bootstrapServers) {
     return new IntendedVoters(
         image.controllers().values().stream()
@@ -35,12 +37,15 @@ public record IntendedVoters(List<Integer> controllers, List<Integer> named, int
         bootstrapServers);
   }
 
-  /** How many voters the active controller's file asks for. */
+  /** Returns the number of voters that the active controller's configuration file calls for. */
   public int count() {
     return Math.max(named.size(), bootstrapServers);
   }
 
-  /** A controller's registration stays when the node restarts as a broker only. */
+  /**
+   * Returns whether a registered controller still runs with the controller role. The registration
+   * alone does not tell, because it stays when the node restarts as a broker only.
+   */
   private static boolean hasRoleNow(MetadataRecord.ControllerImage controller, ClusterImage image) {
     return image
         .broker(controller.id())

@@ -18,21 +18,22 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The brokers of a cluster that is re-bootstrapped. No broker takes part before it reports itself.
- * Otherwise brokers with lost disks would pass for alive, and take the place of the surviving
+ * Handles the brokers of a re-bootstrapped cluster. All brokers are fenced until they report again.
+ * Otherwise brokers with lost disks would count as alive, and take the place of the surviving
  * broker.
- *
- * <p>A partition waits for brokers that were given up only if no other replica was in the ISR. They
- * may come back with records that no other replica has. Once each of them has come back without its
- * disk, or was unregistered, the newest records that are left go on, by {@link ElectNewest}.
+ * <p>A partition waits for brokers that the operator has given up (declared lost) only if no other
+ * replica was in the ISR, because they may return with records that no other replica has. Once each
+ * of them has returned without its disk, or was unregistered, {@link ElectNewest} elects the
+ * replica with the newest remaining records.
  */
 public final class RebootstrappedBrokers {
   private RebootstrappedBrokers() {}
 
   /**
-   * The first metadata records of such a cluster.
-   *
-   * @param givenUp brokers, and perhaps nodes that are no brokers
+   * Returns the first metadata records of a re-bootstrapped cluster, which fence all brokers and
+   * clear the directories of those that were given up.
+   * @param givenUp the nodes that the operator has declared lost; may include nodes that are not
+   * brokers
    */
   public static List<MetadataRecord> records(ClusterImage image, Set<Integer> givenUp) {
     Cause cause = Cause.of(Cause.Type.REBOOTSTRAP);
@@ -42,7 +43,7 @@ public final class RebootstrappedBrokers {
           broker.as(
               new MetadataRecord.BrokerChanged(
                   broker.id(), broker.epoch(), true, false, false, cause));
-      // The cluster does not wait for a directory that the image does not name.
+      // The cluster does not wait for a directory that the image does not list.
       records.add(
           new MetadataRecord.BrokerRegistered(
               givenUp.contains(broker.id()) ? away.in(List.of(), List.of()) : away, cause));
@@ -52,14 +53,14 @@ public final class RebootstrappedBrokers {
     return records;
   }
 
-  /** Whether a broker was given up, and has not been heard of since. */
+  /** Returns whether a broker was declared lost in a re-bootstrap, and has not registered since. */
   public static boolean isGivenUp(BrokerImage broker) {
     return broker.fenced() && broker.directories().isEmpty();
   }
 
   /**
-   * Whether a partition has no leader because only such brokers may come back with all of its
-   * records.
+   * Returns whether a partition is leaderless because all of its registered ISR and ELR members are
+   * brokers that were declared lost, which may still return with its records.
    */
   public static boolean areAwaited(ClusterImage image, PartitionImage partition) {
     return partition.replicas().size() > 1
@@ -82,10 +83,10 @@ public final class RebootstrappedBrokers {
   }
 
   /**
-   * The changes for partitions that waited for a broker, now that it is back or unregistered. If a
-   * partition has no broker left to wait for, its other replicas are compared.
-   *
-   * @param after with the broker as it is now
+   * Returns the records that start a comparison of all replicas for partitions that were waiting
+   * for a given-up broker, now that it has returned or was unregistered, and no other broker is
+   * left to wait for.
+   * @param after the image with the broker's new state
    */
   static List<MetadataRecord> withoutHope(ClusterImage before, int broker, ClusterImage after) {
     List<MetadataRecord> records = new ArrayList<>();

@@ -17,17 +17,23 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * A topic on a standalone node, with only its partitions' files left. Its settings are gone.
- *
- * @param lastLeaderEpochs by partition; -1 where none is known
+ * A topic of a standalone node that is recovered from its partitions' files alone. Its settings are
+ * lost.
+ * @param lastLeaderEpochs the last leader epoch in each partition's log; -1 where none is known
  */
 public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLeaderEpochs) {
-  /** No record is deleted until the retention is set, regardless of the cluster's defaults. */
+  /**
+   * The settings of a recovered topic. They delete no record until an operator sets the retention,
+   * whatever the cluster's defaults are.
+   */
   private static final Map<String, String> KEEPS_ALL =
       new TreeMap<>(
           Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
 
-  /** The coordinators of these topics read the last record of each key. */
+  /**
+   * The internal topics that are recovered as compacted, because their coordinators read only the
+   * last record of each key.
+   */
   private static final Set<String> COMPACTED =
       Set.of(Topic.GROUP_METADATA_TOPIC_NAME, TransactionTopic.NAME);
 
@@ -46,8 +52,8 @@ public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLea
   }
 
   /**
-   * The metadata records that let the node serve the partitions that the image lacks. Leader epochs
-   * that may have been given out are skipped, as in {@link SkippedEpochsAndIds}.
+   * Returns the metadata records that create the topic and the partitions that the image lacks.
+   * Leader epochs that may have been used are skipped; see {@link SkippedEpochsAndIds}.
    */
   public List<MetadataRecord> records(ClusterImage image, int broker) {
     List<MetadataRecord> records = new ArrayList<>();

@@ -31,21 +31,21 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker joins, or joins again after it was started again. It comes fenced; a heartbeat unfences
- * it. The partitions that an earlier incarnation led get other leaders.
- *
- * @param id 0 or more
- * @param incarnation drawn anew at each start of the broker
- * @param directories the ids of its log directories; empty if they have none
- * @param features the levels that it supports
- * @param files the state of its files, compared to its last run in the cluster
- * @param old its log directories whose files are not as the broker had them last, with the epoch of
- *     the registration with which they were used last; -1 if there is none
+ * The command that registers a broker at its first start or after a restart. The broker begins as
+ * fenced, and a heartbeat unfences it. The partitions that its previous incarnation led get other
+ * leaders.
+ * @param id the broker's ID; 0 or more
+ * @param incarnation a random ID that is new at each start of the broker
+ * @param directories the IDs of its data directories; empty if they have none
+ * @param features the feature levels that it supports
+ * @param files the state of its files, compared with its last run in the cluster
+ * @param old its data directories that its last run did not use, each with the broker epoch of its
+ * last use, or -1 if there is none
  * @param unflushed the topics that may have lost acknowledged records in a crash; empty if any
- *     topic may have
+ * topic may have
  * @param unheard the brokers that have sent no heartbeat since this controller became active
- * @param earlierIsAlive whether the broker of this id is known to be still there
- * @param alone whether it is the only one, so that it takes part at once
+ * @param earlierIsAlive whether the registered broker with this ID is known to be still running
+ * @param alone whether it is a standalone node's broker, which is unfenced at once
  */
 public record RegisterBroker(
     int id,
@@ -61,19 +61,27 @@ public record RegisterBroker(
     boolean earlierIsAlive,
     boolean alone)
     implements Command<RegisterBroker.Registered> {
-  /** The newest are remembered of a broker that has another disk again and again. */
+  /**
+   * The maximum number of former data directories that are remembered for a broker. If its disks
+   * are replaced repeatedly, the oldest are forgotten.
+   */
   private static final int MOST_FORMER = 16;
 
   public enum Files {
-    /** As its last incarnation left them when it stopped by itself. */
+    /** The files are as the broker's last incarnation left them at a clean shutdown. */
     AS_LEFT,
-    /** The data that the last incarnation had not fsynced may be lost. */
+    /**
+     * The broker's last incarnation did not shut down cleanly, so data that it had not fsynced may
+     * be lost.
+     */
     CRASHED,
-    /** As an earlier incarnation left them: the last incarnation's writes are missing. */
+    /**
+     * The files are from an earlier incarnation of the broker, so the last incarnation's writes are
+     * missing.
+     */
     OLD
   }
 
-  /** Copies the lists. */
   public RegisterBroker {
     endpoints = List.copyOf(endpoints);
     directories = List.copyOf(directories);
@@ -83,7 +91,7 @@ public record RegisterBroker(
     unheard = Set.copyOf(unheard);
   }
 
-  /** The only broker of a cluster of one, which takes part at once. */
+  /** Creates the registration of a standalone node's broker, which is unfenced at once. */
   public RegisterBroker(
       int id,
       Uuid incarnation,
@@ -127,13 +135,13 @@ public record RegisterBroker(
   }
 
   /**
-   * The same incarnation keeps its epoch; a new one gets a higher one.
-   *
-   * @throws DuplicateBrokerRegistrationException if another broker of this id is alive, or has one
-   *     of the directories
-   * @throws InvalidRequestException if the directories' ids are invalid
-   * @throws org.apache.kafka.common.errors.UnsupportedVersionException if it does not support the
-   *     cluster's features
+   * Registers the broker. The same incarnation keeps its epoch, and a new incarnation gets a higher
+   * one.
+   * @throws DuplicateBrokerRegistrationException if another broker with this ID is alive, or
+   * another broker has one of the directories
+   * @throws InvalidRequestException if the directories' IDs are invalid
+   * @throws org.apache.kafka.common.errors.UnsupportedVersionException if the broker does not
+   * support the cluster's features
    */
   @Override
   public Decision<Registered> decide(ClusterImage image, long nowMs) {
@@ -190,7 +198,10 @@ public record RegisterBroker(
     return new Decision<>(records, new Registered(broker.epoch()));
   }
 
-  /** A broker that was taken over from Kafka has had no incarnation yet. */
+  /**
+   * Returns whether the broker starts for the first time: it is not registered, or was taken over
+   * from Kafka and has had no incarnation yet.
+   */
   private static boolean isFirstStart(@Nullable BrokerImage before) {
     return before == null || before.incarnation().equals(Uuid.ZERO_UUID);
   }
@@ -204,9 +215,10 @@ public record RegisterBroker(
   }
 
   /**
-   * The directories that the broker no longer has. They may come back with records that no other
-   * replica has, or with files that are old by then. While the newest files of a replica are
-   * missing, directories that came back stay in this list.
+   * Returns the former directories for the new registration: those that the broker no longer has.
+   * They may return with records that no other replica has, or with files that are outdated by
+   * then. While the newest files of any replica are missing, directories that have returned stay in
+   * the list.
    */
   private List<FormerDirectory> former(ClusterImage image, @Nullable BrokerImage before) {
     Map<Uuid, Long> epochs = suspects(before);
@@ -238,8 +250,8 @@ public record RegisterBroker(
   }
 
   /**
-   * The directories that are gone, were gone, or came back as an older copy, with the epochs of
-   * their last use.
+   * Returns the directories that are missing, were missing, or have returned as an older copy, each
+   * with the broker epoch of its last use.
    */
   private Map<Uuid, Long> suspects(@Nullable BrokerImage before) {
     Map<Uuid, Long> epochs = new LinkedHashMap<>();
@@ -260,8 +272,8 @@ public record RegisterBroker(
   }
 
   /**
-   * The directories of this list that the broker still has. They keep their state until the broker
-   * reports it.
+   * Returns those of the given directories that the broker still has. They stay cordoned or full
+   * until a heartbeat says otherwise.
    */
   private List<Uuid> those(List<Uuid> some) {
     return some.stream().filter(directories::contains).toList();
@@ -271,7 +283,10 @@ public record RegisterBroker(
     return files == Files.OLD || old.containsKey(directory);
   }
 
-  /** The directories that were missing last time, and are back as the broker last left them. */
+  /**
+   * Returns the directories that were missing at the previous registration, and have returned
+   * exactly as the broker last left them.
+   */
   private Set<Uuid> restored(@Nullable BrokerImage before) {
     return before == null
         ? Set.of()
@@ -306,9 +321,8 @@ public record RegisterBroker(
   }
 
   /**
-   * The broker is a member.
-   *
-   * @param epoch identifies this registration in the broker's requests
+   * The response to a successful broker registration.
+   * @param epoch the broker epoch, which identifies this registration in the broker's requests
    */
   public record Registered(long epoch) {}
 }

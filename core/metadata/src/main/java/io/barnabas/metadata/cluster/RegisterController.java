@@ -7,7 +7,10 @@ import io.barnabas.metadata.FeatureLevels;
 import io.barnabas.metadata.MetadataRecord;
 import java.util.List;
 
-/** A node that may become the active controller reports its addresses and its features. */
+/**
+ * The command that registers a node that may become the active controller, with its addresses and
+ * supported features.
+ */
 public record RegisterController(MetadataRecord.ControllerImage controller)
     implements Command<RegisterController.Registered> {
 
@@ -17,10 +20,9 @@ public record RegisterController(MetadataRecord.ControllerImage controller)
   }
 
   /**
-   * Nothing changes if all of it is known.
-   *
-   * @throws org.apache.kafka.common.errors.UnsupportedVersionException if it does not support the
-   *     cluster's features
+   * Registers the controller. There are no records if the same registration already exists.
+   * @throws org.apache.kafka.common.errors.UnsupportedVersionException if the controller does not
+   * support the cluster's features
    */
   @Override
   public Decision<Registered> decide(ClusterImage image, long nowMs) {

@@ -12,33 +12,42 @@ import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The first metadata records of a cluster that goes on with a copy of its metadata, which may lack
- * the last entries. The numbers that these entries gave out are skipped, because brokers and
- * clients may still use them. With two leaders of one epoch, followers would confuse their records.
- * With two producers of one id, a partition would drop records as repeated.
+ * Raises epochs and producer IDs when a cluster continues from a copy of its metadata that may lack
+ * the last entries. The numbers that those entries assigned are skipped, because brokers and
+ * clients may still use them. With two leaders in one epoch, followers would confuse their records.
+ * With two producers of one ID, a partition would drop records as duplicates.
  */
 public final class SkippedEpochsAndIds {
-  /** More leaders than a partition has between two entries that all controllers have. */
+  /**
+   * The number of leader and partition epochs that are skipped. It exceeds the number of leader
+   * changes that a partition can have between two entries that all controllers have.
+   */
   private static final int LEADER_EPOCHS = 10_000;
 
   private static final long BROKER_EPOCHS = 1_000_000_000L;
 
-  /** The least jump of the producer ids. Blocks alone do not take the counter so far. */
+  /**
+   * The minimum jump of the producer ID counter. Allocating blocks normally never advances the
+   * counter this far.
+   */
   private static final long PRODUCER_IDS = 1_000_000_000L;
 
   private static final long PRODUCER_IDS_PER_MS = 1_000;
 
   private SkippedEpochsAndIds() {}
 
-  /** The metadata records that skip the numbers. They change no leader. */
+  /**
+   * Returns the records that skip broker epochs, producer IDs, leader epochs and partition epochs
+   * after a re-bootstrap. They change no leader.
+   */
   public static List<MetadataRecord> after(ClusterImage image, long nowMs) {
     return after(image, nowMs, Cause.of(Cause.Type.REBOOTSTRAP), (_, known) -> known);
   }
 
   /**
-   * The same where more is known of the leader epochs than the image has.
-   *
-   * @param usedEpoch gives the highest epoch of a partition, from the one in the image
+   * Returns the records that skip broker epochs, producer IDs, leader epochs and partition epochs,
+   * when logs may have higher leader epochs than the image.
+   * @param usedEpoch gives a partition's highest used leader epoch, from the epoch in the image
    */
   public static List<MetadataRecord> after(
       ClusterImage image,
@@ -64,10 +73,10 @@ public final class SkippedEpochsAndIds {
   }
 
   /**
-   * Skips the ids that producers may have. The time is the measure, because a lost counter or
-   * another cluster's may have jumped too. It also keeps two jumps from one backup apart.
-   *
-   * @param next the highest counter that is known
+   * Returns the record that raises the producer ID counter above all IDs that may be in use. The
+   * new value depends on the time, because a lost counter or another cluster's may have jumped too,
+   * and so that two jumps from the same backup differ.
+   * @param next the highest known value of the counter
    */
   public static MetadataRecord ofProducers(long next, long nowMs) {
     long byTime = nowMs * PRODUCER_IDS_PER_MS;
@@ -75,17 +84,26 @@ public final class SkippedEpochsAndIds {
         Math.max(byTime, next + PRODUCER_IDS + Math.floorMod(byTime, PRODUCER_IDS)));
   }
 
-  /** Whether the counter has jumped since it gave out an id, which another producer may have. */
+  /**
+   * Returns whether the producer ID counter has jumped since this ID was allocated, in which case
+   * another producer may have the same ID.
+   */
   public static boolean isSkipped(long producerId, ClusterImage image) {
     return hasJumpedBetween(producerId, image.nextProducerId());
   }
 
-  /** Whether the counter has jumped on its way from one producer id to another. */
+  /**
+   * Returns whether two producer IDs are so far apart that the counter must have jumped between
+   * them.
+   */
   public static boolean hasJumpedBetween(long earlierId, long laterId) {
     return laterId - earlierId > PRODUCER_IDS;
   }
 
-  /** An epoch that no leader has had, if the known epoch is about the newest. */
+  /**
+   * Returns a leader epoch that no leader has had, provided that the known epoch is close to the
+   * newest.
+   */
   public static int leaderEpochAfter(int known) {
     return known + LEADER_EPOCHS;
   }

@@ -16,16 +16,16 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 
 /**
- * Takes a node out of the cluster for good, as a broker and as a controller. Partitions stay
- * assigned to it until they are reassigned. Other brokers take over its leaderships.
+ * The command that permanently removes a node from the cluster, as a broker and as a controller.
+ * Other brokers take over its leaderships, but partitions stay assigned to it until they are
+ * reassigned.
  */
 public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unregistered> {
   /** The setting that keeps new replicas off a broker that is about to leave. */
   public static final String CORDONED_LOG_DIRS = "cordoned.log.dirs";
 
   /**
-   * A node that still runs registers again.
-   *
+   * Unregisters the node. If the node is still running, it will register again.
    * @throws BrokerIdNotRegisteredException if the cluster knows no such node
    */
   @Override
@@ -48,12 +48,13 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     for (Mark.Kind kind : List.of(Mark.Kind.MAINTENANCE, Mark.Kind.FILLING)) {
       image.balancer().marking(new Mark(kind, id), false).forEach(records::add);
     }
-    // A later broker with this id would stay empty.
+    // Remove the cordon, or a later broker with this ID would get no replicas.
     ConfigResource settings = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
     if (image.configsOf(settings).containsKey(CORDONED_LOG_DIRS)) {
       records.add(new MetadataRecord.ConfigChanged(settings, CORDONED_LOG_DIRS, Optional.empty()));
     }
-    // No healed partition can return to this broker, and its pin must not keep it where it is.
+    // A displaced partition can never return to this broker, so its pin is released and does not
+    // hold it where it is.
     image.balancer().pinned().entrySet().stream()
         .filter(pin -> pin.getValue().contains(id))
         .flatMap(pin -> image.balancer().pinning(pin.getKey(), false))
@@ -65,6 +66,6 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     return new Decision<>(records, new Unregistered());
   }
 
-  /** The node is no member any longer. */
+  /** The response that confirms that the node is unregistered. */
   public record Unregistered() {}
 }

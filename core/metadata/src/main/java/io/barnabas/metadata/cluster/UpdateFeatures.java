@@ -19,15 +19,18 @@ import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Changes the levels of features, all or none: as far as the controllers and brokers that are known
- * support them, and down only where the request says so.
- *
- * @param nodeId the controller that decides
+ * The command that changes feature levels atomically. All registered controllers and brokers must
+ * support the new levels, and a level is lowered only if the request allows a downgrade.
+ * @param nodeId the ID of the controller that decides
  * @param validateOnly whether to validate only, and change nothing
  */
 public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateOnly)
     implements Command<UpdateFeatures.Result> {
-  /** So many fit into one entry of the metadata log. More must not prevent the upgrade. */
+  /**
+   * The maximum number of existing partitions that are pinned when an upgrade enables the balancer.
+   * This many fit into one metadata log entry; further partitions stay unpinned, so that they do
+   * not prevent the upgrade.
+   */
   private static final int MOST_PINS = 150_000;
 
   public UpdateFeatures {
@@ -67,8 +70,9 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
   }
 
   /**
-   * A cluster without a balancer has not recorded what operators placed, so all counts as theirs.
-   * One broker has left them no choice.
+   * Returns the records that pin all existing non-internal partitions when the balancer is first
+   * enabled. The cluster has not recorded which placements operators chose, so all count as chosen,
+   * unless there is only one broker.
    */
   private static List<MetadataRecord> pinsOfEarlierPlacements(ClusterImage image) {
     return image.topics().values().stream()
@@ -81,10 +85,9 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
   }
 
   /**
-   * Raises and lowers a feature that earlier releases lack together with {@code barnabas.version},
-   * unless the request names this feature itself.
-   *
-   * @return the reason if that is not possible
+   * Adds the record that raises or lowers a feature that earlier releases lack together with {@code
+   * barnabas.version}, unless the request names this feature itself.
+   * @return the error message if the requested combination of levels is not possible
    */
   private Optional<String> followRelease(
       String feature, ClusterImage image, List<MetadataRecord> records) {
@@ -182,16 +185,14 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
   }
 
   /**
-   * The change of one feature.
-   *
-   * @param level 0 switches it off
+   * The requested change of one feature.
+   * @param level the new level; 0 disables the feature
    */
   public record Update(String feature, short level, UpgradeType type) {}
 
   /**
-   * The result for all updates together.
-   *
-   * @param message why they were refused
+   * The result of a feature update, which applies to all of its features together.
+   * @param message why the update was refused; empty on success
    */
   public record Result(Errors error, Optional<String> message) {}
 }

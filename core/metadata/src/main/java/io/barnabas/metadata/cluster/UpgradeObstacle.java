@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Finds the node that keeps the cluster from going to a newer {@code barnabas.version}. */
+/** Finds the node that keeps the cluster from upgrading to a newer {@code barnabas.version}. */
 public final class UpgradeObstacle {
   private UpgradeObstacle() {}
 
   /**
-   * The first such node, as a sentence for the operator. A fenced broker is one too: it may have to
-   * go back to the release before, and it cannot show that it runs well with the new one.
+   * Returns a sentence for the operator about the first node that blocks the upgrade; empty if none
+   * does. A node blocks it by running an older release. So does a fenced broker: it may have to be
+   * downgraded, and cannot show that it runs well with the new release.
    */
   public static Optional<String> in(ClusterImage image) {
     for (Map.Entry<String, List<FeatureRange>> node : nodes(image).entrySet()) {
@@ -31,7 +32,10 @@ public final class UpgradeObstacle {
         .map("Broker %s is fenced."::formatted);
   }
 
-  /** The registered nodes by their names, controllers first, with the levels that each supports. */
+  /**
+   * Returns the feature levels that each registered node supports, by a display name such as
+   * "Broker 1", with controllers first.
+   */
   static Map<String, List<FeatureRange>> nodes(ClusterImage image) {
     Map<String, List<FeatureRange>> nodes = new LinkedHashMap<>();
     new TreeMap<>(image.controllers())
@@ -46,8 +50,8 @@ public final class UpgradeObstacle {
   }
 
   /**
-   * The broker's registration has such a node's levels. Its registration as a controller may be
-   * old: it stays when a node gives up that role.
+   * Returns whether a node is an unfenced broker. Its broker registration is then the one to trust
+   * for feature levels, because a controller registration stays when a node drops that role.
    */
   private static boolean isActiveBroker(ClusterImage image, int node) {
     return image.broker(node).filter(broker -> !broker.fenced()).isPresent();
@@ -59,7 +63,8 @@ public final class UpgradeObstacle {
   }
 
   /**
-   * The levels of a feature that a node supports. A node that names no features is of this release.
+   * Returns the levels of a feature that a node supports, given the ranges that it reported. A node
+   * that reported no features counts as running this release.
    */
   static FeatureRange range(List<FeatureRange> said, String feature) {
     return Features.find(said.isEmpty() ? Features.supported() : said, feature)

@@ -8,14 +8,13 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * How far a cluster is on its way to a newer release. The active controller adds it to its
- * description of the quorum; Kafka has no such field, and its clients read past it.
- *
- * @param level of {@code barnabas.version} that the cluster has
+ * The progress of a cluster towards a newer feature level. The active controller adds it to its
+ * DescribeQuorum response as a tagged field, which Kafka's clients ignore.
+ * @param level the cluster's current level of {@code barnabas.version}
  * @param newest the level of the active controller's release
- * @param leftMs until the cluster goes to that level by itself; empty if it does not, or not before
- *     all nodes run that release
- * @param obstacle why it does not, as a sentence; may be empty
+ * @param leftMs the time until the cluster raises its level automatically; empty if it will not, or
+ * not before all nodes run that release
+ * @param obstacle a sentence that says what prevents the raise; may be empty
  */
 public record UpgradeProgress(short level, short newest, OptionalLong leftMs, String obstacle) {
   private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
@@ -33,7 +32,10 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
     TaggedField.UPGRADE_PROGRESS.put(response, bytes);
   }
 
-  /** The progress in a response; empty if the response is from the first release. */
+  /**
+   * Reads the upgrade progress from a response's tagged field; empty if the response comes from the
+   * first release, which lacks the field.
+   */
   public static Optional<UpgradeProgress> in(ApiMessage response) {
     return TaggedField.UPGRADE_PROGRESS
         .find(response)

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Derives the events of the balancer from the records of one entry. Moves have none here, because
- * their partitions do. For one use by one thread.
+ * Derives the balancer's events from the records of one metadata log entry. Moves yield no events
+ * here, because they appear as events of their partitions. For a single use by one thread.
  */
 final class BalancerEvents {
   private final long timeMs;
@@ -77,7 +77,10 @@ final class BalancerEvents {
     }
   }
 
-  /** Only a cancellation changes moves as it pauses. */
+  /**
+   * Returns why the balancer was paused: by a cancellation if the same entry also changes moves,
+   * and otherwise by a plain pause.
+   */
   private Cause.Type whyPaused() {
     return entry.stream()
             .anyMatch(each ->

@@ -6,12 +6,15 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /** One change of a partition or a node, with its time and cause. */
 public sealed interface ClusterEvent {
-  /** By the clock of the controller that decided. */
+  /** Returns when the event happened, by the wall clock of the controller that decided it. */
   long timeMs();
 
   EventKind kind();
 
-  /** The broker, controller or replica that changed, or the new leader; -1 if there is none. */
+  /**
+   * Returns the ID of the broker, controller or replica that changed, or of the new leader; -1 if
+   * there is none.
+   */
   int node();
 
   Cause cause();
@@ -20,9 +23,9 @@ public sealed interface ClusterEvent {
   record OfNode(long timeMs, EventKind kind, int node, Cause cause) implements ClusterEvent {}
 
   /**
-   * An event of a partition. One decision can have several, such as a new leader and a smaller ISR.
-   *
-   * @param leaderEpoch after the decision
+   * An event of a partition. One decision can cause several, such as a new leader and a smaller
+   * ISR.
+   * @param leaderEpoch the partition's leader epoch after the decision
    */
   record OfPartition(
       long timeMs,

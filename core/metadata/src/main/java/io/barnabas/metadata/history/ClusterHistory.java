@@ -23,31 +23,38 @@ import org.apache.kafka.common.Uuid;
 import org.pcollections.TreePMap;
 
 /**
- * The events that a cluster remembers. It is a function of the metadata log, so all nodes have the
- * same. Immutable.
- *
- * <p>Each partition and each node has a {@link Timeline} with an equal share of a budget. So one
- * partition that flaps displaces only its own events, and a failover takes little from each.
+ * The events that a cluster remembers. The history is a function of the metadata log, so all nodes
+ * have the same one. Immutable.
+ * <p>Each partition and each node has a {@link Timeline} with an equal share of a byte budget. So a
+ * flapping partition displaces only its own events, and a failover takes little from each.
  */
 public final class ClusterHistory {
-  /** The history below {@link ReleaseLevels#HISTORY}. */
+  /** The empty history, which a cluster has below feature level {@link ReleaseLevels#HISTORY}. */
   public static final ClusterHistory EMPTY =
       new ClusterHistory(OptionalLong.empty(), 0, TreePMap.empty(), TreePMap.empty(), 0);
 
-  /** The budgets for events that are not current. */
+  /**
+   * The byte budget of all partitions' timelines together. Events that explain the current state do
+   * not count against it.
+   */
   static final int PARTITIONS_BYTES = 4 << 20;
 
   static final int NODES_BYTES = 512 << 10;
 
   private static final int MAX_SHARE_BYTES = 8 << 10;
 
-  /** Shares shrink in such steps, so that few new topics make all timelines shorter. */
+  /**
+   * A timeline's share of the budget is rounded down to a multiple of this, so that only few new
+   * topics cause all timelines to be trimmed.
+   */
   private static final int SHARE_STEP_BYTES = 64;
 
-  /** So many nodes are remembered after they have left the cluster. */
+  /** The maximum number of nodes whose events are kept after they have left the cluster. */
   static final int MAX_FORMER_NODES = 32;
 
-  /** In place of a node, for the timeline of the active controller and its balancer. */
+  /**
+   * The pseudo node ID of the timeline with the events of the active controller and the balancer.
+   */
   private static final int ACTIVE_CONTROLLER = Cause.NO_NODE;
 
   private record Topic(String name, List<Timeline> partitions) {
@@ -61,7 +68,7 @@ public final class ClusterHistory {
   private final TreePMap<Integer, Timeline> nodes;
   private final TreePMap<Uuid, Topic> topics;
 
-  /** The number of timelines in {@link #topics}. */
+  /** The total number of partition timelines in all topics of this history. */
   private final int partitions;
 
   private ClusterHistory(
@@ -77,26 +84,28 @@ public final class ClusterHistory {
     this.partitions = partitions;
   }
 
-  /** When the cluster began to keep a history; empty if it keeps none. */
+  /** Returns when the cluster began to keep a history; empty if it keeps none. */
   public OptionalLong beganMs() {
     return beganMs;
   }
 
-  /** The sequence of the newest event; 0 before the first. */
+  /** Returns the sequence number of the newest event; 0 if there has been none. */
   public long lastSequence() {
     return lastSequence;
   }
 
-  /** The events of brokers and of the active controller, in no order. */
+  /**
+   * Returns the events of brokers, the active controller and the balancer, in no particular order.
+   */
   public Stream<StoredEvent> ofNodes() {
     return nodes.values().stream().flatMap(each -> each.events(Optional.empty()).stream());
   }
 
   /**
-   * The events of partitions. Those of one partition are in order.
-   *
-   * @param topicNames selects topics
-   * @param partition selects one partition of each; empty for all
+   * Returns the events of partitions. The events of each partition are ordered from oldest to
+   * newest.
+   * @param topicNames selects the topics
+   * @param partition selects one partition of each topic; empty for all
    */
   public Stream<StoredEvent> ofPartitions(Predicate<String> topicNames, OptionalInt partition) {
     return topics.entrySet().stream()
@@ -117,8 +126,8 @@ public final class ClusterHistory {
   }
 
   /**
-   * This history after an entry of the metadata log.
-   *
+   * Returns this history with the events of one metadata log entry added, and without the topics
+   * that the entry deleted.
    * @param image the image after that entry
    */
   public ClusterHistory plus(DecisionEvents decision, ClusterImage image) {
@@ -136,7 +145,9 @@ public final class ClusterHistory {
     return bytes - bytes % SHARE_STEP_BYTES;
   }
 
-  /** This history on its way to the next one. */
+  /**
+   * A mutable builder that applies the events of one entry to this history to produce the next one.
+   */
   private final class Change {
     private final ClusterImage image;
     private final Map<Uuid, Topic> changedTopics = new HashMap<>();
@@ -218,7 +229,7 @@ public final class ClusterHistory {
     }
   }
 
-  /** The same history always gives the same bytes. */
+  /** Serializes the history. The same history always yields the same bytes. */
   void write(RecordOutput out) {
     out.bool(beganMs.isPresent());
     beganMs.ifPresent(out::int64);

@@ -8,9 +8,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Events as lines, with the phrases that Kafka logs for the same changes. */
+/** Formats cluster events as log lines, with the phrases that Kafka logs for the same changes. */
 public final class EventText {
-  /** The causes of these would only repeat them. */
+  /**
+   * The kinds of events whose cause is omitted from the text, because it would only repeat the
+   * event.
+   */
   private static final Set<EventKind> SELF_EXPLAINING =
       Set.of(
           EventKind.PARTITION_CREATED,
@@ -22,7 +25,7 @@ public final class EventText {
 
   private EventText() {}
 
-  /** The whole event in one line. */
+  /** Returns the whole event as one line, including its partition's name and its cause. */
   public static String of(ClusterEvent event) {
     return switch (event) {
       case ClusterEvent.OfNode _ -> whatAndWhy(event);
@@ -37,7 +40,10 @@ public final class EventText {
     };
   }
 
-  /** The event without the name and the epoch of its partition, so that many can share it. */
+  /**
+   * Returns the text of an event and its cause without the partition's name and epoch, so that many
+   * partitions can share one line.
+   */
   public static String whatAndWhy(ClusterEvent event) {
     Cause cause = event.cause();
     boolean isTold =
@@ -87,7 +93,10 @@ public final class EventText {
     };
   }
 
-  /** A change that adds replicas to the ISR and drops others is told as two steps, via this. */
+  /**
+   * Returns the union of the old and the new ISR. A change that both adds and removes replicas is
+   * described as an expansion to this union, followed by a shrink.
+   */
   private static List<Integer> both(State before, State after) {
     return Stream.concat(before.isr().stream(), after.isr().stream()).distinct().toList();
   }

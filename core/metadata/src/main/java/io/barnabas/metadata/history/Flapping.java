@@ -7,26 +7,32 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** When a node counts as failing again and again. Findings and metrics share the rule. */
+/**
+ * The rule for when a node counts as flapping, which means failing repeatedly. Findings and metrics
+ * share the rule.
+ */
 public final class Flapping {
   public static final long WINDOW_MS = Duration.ofMinutes(10).toMillis();
 
-  /** So many failures within the window. */
+  /** A node counts as flapping if it has this many failures within the time window. */
   public static final int FAILURES = 3;
 
-  /** A broker that stops while no controller is active is fenced only by its next start. */
+  /**
+   * The causes of a fencing that is planned, and so is not a failure. RESTART is one, because a
+   * broker that stops while no controller is active is fenced only when it starts again.
+   */
   private static final Set<String> PLANNED =
       Set.of(Cause.Type.CONTROLLED_SHUTDOWN.name(), Cause.Type.RESTART.name());
 
   private Flapping() {}
 
   /**
-   * A node's unplanned fencings, or its crashes if those are no fewer. A standalone node is never
-   * fenced, and neither is a broker that is back at once.
-   *
-   * @param events of one node within the window
+   * Returns the events that count as a node's failures: its unplanned fencings, or its crashes if
+   * there are at least as many. Crashes matter because a standalone node is never fenced, and
+   * neither is a broker that restarts at once.
+   * @param events the events of one node within the time window
    * @param kind gives the name of an event's kind
-   * @param cause gives the name of its cause
+   * @param cause gives the name of an event's cause
    */
   public static <E> List<E> failures(
       List<E> events, Function<E, String> kind, Function<E, String> cause) {

@@ -10,14 +10,17 @@ import io.barnabas.metadata.ReleaseLevels;
 import java.util.List;
 
 /**
- * All that a snapshot of the metadata log holds. Below {@link ReleaseLevels#HISTORY} that is the
- * image alone, as {@link ImageCodec} writes it.
+ * The content of a snapshot of the metadata log: the image and the event history. Below feature
+ * level {@link ReleaseLevels#HISTORY} only the image is stored, as {@link ImageCodec} writes it.
  */
 public record MetadataSnapshot(ClusterImage image, ClusterHistory history) {
-  /** Follows the formats of {@link ImageCodec}. */
+  /**
+   * The format number of a snapshot that includes the history. It continues the numbering of {@link
+   * ImageCodec}'s formats.
+   */
   private static final int FORMAT_WITH_HISTORY = 2;
 
-  /** The state after a batch of metadata records. */
+  /** Returns the image and the history after applying a batch of metadata records. */
   public MetadataSnapshot apply(List<MetadataRecord> records, long timeMs) {
     ClusterImage after = image.apply(records);
     return new MetadataSnapshot(
@@ -36,9 +39,8 @@ public record MetadataSnapshot(ClusterImage image, ClusterHistory history) {
   }
 
   /**
-   * Decodes a snapshot of this release or an earlier one.
-   *
-   * @throws io.barnabas.metadata.UnreadableMetadataException if the bytes are none
+   * Deserializes a snapshot of this release or an earlier one.
+   * @throws io.barnabas.metadata.UnreadableMetadataException if the bytes are not a valid snapshot
    */
   public static MetadataSnapshot decode(byte[] bytes) {
     if (bytes.length == 0 || bytes[0] != FORMAT_WITH_HISTORY) {

@@ -8,7 +8,10 @@ import io.barnabas.reports.events.EventKind;
 import java.util.function.Consumer;
 import org.pcollections.PMap;
 
-/** Derives the events of nodes from the records of one entry. For one use by one thread. */
+/**
+ * Derives the events of brokers and controllers from the records of one metadata log entry. For a
+ * single use by one thread.
+ */
 final class NodeEvents {
   private final ClusterImage image;
   private final long timeMs;
@@ -42,7 +45,10 @@ final class NodeEvents {
     emit(EventKind.CONTROLLER_CHANGED, record.id(), whyActive(record.id()));
   }
 
-  /** Raft has no reasons for its elections, but the image tells how the last controller left. */
+  /**
+   * Returns the cause of a node's becoming the active controller. Raft gives no reasons for its
+   * elections, so the cause is inferred from how the previous controller left.
+   */
   private Cause whyActive(int id) {
     int previous = image.activeController().id();
     if (previous == ClusterImage.ActiveController.NONE.id()) {
@@ -74,7 +80,10 @@ final class NodeEvents {
     }
   }
 
-  /** The changes within one registration, other than fencing. */
+  /**
+   * Emits the events for a broker's disk problems and controlled shutdown, by comparing two states
+   * of the same registration.
+   */
   private void compare(BrokerImage before, BrokerImage after, Cause cause) {
     int id = after.id();
     if (!after.directories().containsAll(before.directories())) {

@@ -13,14 +13,17 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Derives the events of partitions from the records of one entry. For one use by one thread. */
+/**
+ * Derives the events of partitions from the records of one metadata log entry. For a single use by
+ * one thread.
+ */
 final class PartitionEvents {
   private final ClusterImage image;
   private final long timeMs;
   private final Consumer<ClusterEvent> events;
   private final Map<Uuid, String> createdTopics = new HashMap<>();
 
-  /** The partitions that earlier records of the entry have changed. */
+  /** The newest state of each partition that earlier records of the same entry have changed. */
   private final Map<TopicIdPartition, PartitionImage> changed = new HashMap<>();
 
   PartitionEvents(ClusterImage image, long timeMs, Consumer<ClusterEvent> events) {
@@ -107,7 +110,8 @@ final class PartitionEvents {
     } else if (before.isReliedOn(leader)) {
       return before.trust().mayHaveOlderFiles();
     }
-    // A follower may take over in the change that adds it to the ISR. Only the cause tells that.
+    // A follower may become the leader in the same change that adds it to the ISR. Only the cause
+    // distinguishes that from an unclean election.
     return switch (causes.about(leader).type()) {
       case FOLLOWER_CAUGHT_UP, LOGS_COMPARED -> false;
       case UNRECORDED -> before.leader() == PartitionImage.NO_LEADER;

@@ -61,7 +61,10 @@ public final class StoredEvent {
         .array();
   }
 
-  /** Whether the bytes have a head here that fits them. */
+  /**
+   * Returns whether a complete event header starts at this position, with a known kind and a length
+   * that fits into the remaining bytes.
+   */
   boolean isWellFormed() {
     int left = bytes.limit() - start;
     return left >= HEAD_BYTES
@@ -74,7 +77,10 @@ public final class StoredEvent {
     return bytes.getInt(start);
   }
 
-  /** Counts all events of the cluster, from 1 on. */
+  /**
+   * Returns the event's sequence number. All events of the cluster are numbered consecutively from
+   * 1.
+   */
   public long sequence() {
     return bytes.getLong(start + SEQUENCE_AT);
   }
@@ -87,12 +93,18 @@ public final class StoredEvent {
     return KINDS.get(bytes.get(start + KIND_AT));
   }
 
-  /** Whether the event explains a part of the present state. Such an event is never dropped. */
+  /**
+   * Returns whether the event explains a part of the current state, such as the current leader.
+   * Such an event is never dropped from the history.
+   */
   public boolean isCurrent() {
     return bytes.get(start + CURRENT_AT) != 0;
   }
 
-  /** Only for bytes that no reader has yet. */
+  /**
+   * Marks the event as no longer explaining the current state, so that it may be dropped. This
+   * modifies the bytes in place, so no reader may have them yet.
+   */
   void supersede() {
     bytes.put(start + CURRENT_AT, (byte) 0);
   }

@@ -11,14 +11,17 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The events of one partition or node, oldest first, in one array of bytes. Like a compacted log,
- * it always keeps the latest event of each sort. Of the others it keeps the newest that fit a
- * limit. Immutable.
+ * The events of one partition or node, oldest first, in one byte array. Like a compacted log, it
+ * always keeps the latest event about each aspect of the state. Of the other events it keeps the
+ * newest that fit a size limit. Immutable.
  */
 final class Timeline {
   static final Timeline EMPTY = new Timeline(new byte[0]);
 
-  /** The parts of a state that events explain. */
+  /**
+   * The aspects of a partition's or node's state that an event can explain. A newer event about the
+   * same aspect supersedes an older one.
+   */
   private enum Sort {
     LEADER,
     ABSENCE,
@@ -61,7 +64,10 @@ final class Timeline {
     this.bytes = bytes;
   }
 
-  /** With one more event. See {@link #within} for the limit. */
+  /**
+   * Returns this timeline with an event appended. The oldest superseded events are dropped so that
+   * the remaining ones take at most {@code maxBytes}.
+   */
   Timeline plus(long sequence, ClusterEvent event, int maxBytes) {
     byte[] added = StoredEvent.encode(sequence, event);
     byte[] longer = Arrays.copyOf(bytes, bytes.length + added.length);
@@ -84,9 +90,8 @@ final class Timeline {
   }
 
   /**
-   * Without its oldest events.
-   *
-   * @param maxBytes the limit for the events that are not current
+   * Returns this timeline without as many of its oldest superseded events as the limit requires.
+   * @param maxBytes the size limit of the events that do not explain the current state
    */
   Timeline within(int maxBytes) {
     if (bytes.length <= maxBytes) {
@@ -114,9 +119,8 @@ final class Timeline {
   }
 
   /**
-   * The events, oldest first.
-   *
-   * @param partition empty for the timeline of a node
+   * Returns the timeline's events, oldest first.
+   * @param partition the partition that the timeline belongs to; empty for the timeline of a node
    */
   List<StoredEvent> events(Optional<TopicIdPartition> partition) {
     return events(bytes, bytes.length, partition);
@@ -136,7 +140,7 @@ final class Timeline {
     return events;
   }
 
-  /** The sequence of the newest event; 0 if there is none. */
+  /** Returns the sequence number of the newest event; 0 if there is none. */
   long lastSequence() {
     return bytes.length == 0 ? 0 : events(Optional.empty()).getLast().sequence();
   }
@@ -147,7 +151,7 @@ final class Timeline {
 
   static Timeline read(RecordInput in) {
     Timeline read = new Timeline(in.blob());
-    // Walks, and so checks, all heads.
+    // Finding the last sequence number also validates all event headers.
     return read.lastSequence() == 0 ? EMPTY : read;
   }
 }

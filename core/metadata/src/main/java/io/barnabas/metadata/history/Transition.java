@@ -6,9 +6,8 @@ import io.barnabas.metadata.RecordOutput;
 import java.util.List;
 
 /**
- * A partition before and after a decision.
- *
- * @param unclean whether it got a leader that may lack acknowledged records
+ * A partition's state before and after one decision of the controller.
+ * @param unclean whether the partition got a leader that may lack acknowledged records
  */
 public record Transition(State before, State after, boolean unclean) {
   /** The parts of a {@link PartitionImage} that the history keeps. */
@@ -40,7 +39,10 @@ public record Transition(State before, State after, boolean unclean) {
     }
   }
 
-  /** The replicas that could have led: they were online and had all acknowledged records. */
+  /**
+   * Returns the replicas that could have been elected, because they were online and had all
+   * acknowledged records. Empty after an unclean election, or if there is no leader.
+   */
   public List<Integer> eligible() {
     return unclean || !after.hasLeader() ? List.of() : after.isr();
   }

@@ -20,15 +20,17 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A leader proposes the ISR. Each partition is decided separately. May complete a reassignment. An
- * accepted change raises the partition epoch even if it changes nothing else. So a leader that
- * missed the response to an earlier proposal knows that this proposal can no longer take effect.
- *
- * @param brokerEpoch of the leading broker
+ * The command by which a leader proposes new ISRs. Each partition is decided separately, and a
+ * change may complete a reassignment. An accepted change raises the partition epoch even if it
+ * changes nothing else, so a leader that missed the response to an earlier proposal knows that the
+ * earlier one can no longer take effect.
+ * @param brokerEpoch the epoch of the leading broker
  */
 public record AlterPartition(int brokerId, long brokerEpoch, List<Change> changes)
     implements Command<List<AlterPartition.Result>> {
-  /** In place of a broker epoch that the leader does not know. */
+  /**
+   * The broker epoch that a leader sends for a replica whose real broker epoch it does not know.
+   */
   public static final long UNKNOWN_EPOCH = -1;
 
   public AlterPartition {
@@ -41,10 +43,9 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   }
 
   /**
-   * One result for each change, in their order.
-   *
-   * @throws org.apache.kafka.common.errors.StaleBrokerEpochException if the broker has been
-   *     registered again since, or is not registered
+   * Decides the proposed ISR changes, and responds with one result for each, in the same order.
+   * @throws org.apache.kafka.common.errors.StaleBrokerEpochException if the broker has registered
+   * again since, or is not registered
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
@@ -108,7 +109,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   private Errors checkEpochs(PartitionImage partition, Change change) {
     if (change.leaderEpoch() > partition.leaderEpoch()
         || change.partitionEpoch() > partition.partitionEpoch()) {
-      // The leader knows of more than this image: another controller must have decided it.
+      // The leader has newer metadata than this image, so another controller must be active.
       return Errors.NOT_CONTROLLER;
     }
     if (change.leaderEpoch() < partition.leaderEpoch()) {
@@ -138,8 +139,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
       boolean known =
           broker != null && (member.epoch() == UNKNOWN_EPOCH || member.epoch() == broker.epoch());
       Uuid directory = partition.directoryOf(member.broker());
-      // A replica that is in sync already may be about to stop: it leads as long as there is no
-      // other.
+      // A replica that is already in the ISR may stay although its broker is about to stop: it
+      // leads as long as no other can.
       boolean eligible =
           partition.isr().contains(member.broker())
               ? elections.isThere(member.broker(), directory)
@@ -152,13 +153,12 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   }
 
   /**
-   * A leader's proposal for one partition.
-   *
-   * @param leaderEpoch that it leads in
-   * @param partitionEpoch of the state that it knows
-   * @param isr the ISR, the leader included
-   * @param recovering whether the leader still recovers from an unclean election, which no leader
-   *     here does
+   * A leader's proposal of the ISR of one partition.
+   * @param leaderEpoch the epoch in which it leads
+   * @param partitionEpoch the epoch of the partition state on which the proposal is based
+   * @param isr the proposed ISR, including the leader
+   * @param recovering whether the leader is still recovering from an unclean election, which a
+   * Barnabas leader never reports
    * @param removals why followers leave the ISR, as far as the leader says
    */
   public record Change(
@@ -180,16 +180,14 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   }
 
   /**
-   * An in-sync replica.
-   *
-   * @param epoch of its broker as it fetched, or {@link #UNKNOWN_EPOCH}
+   * A member of a proposed ISR.
+   * @param epoch the broker epoch with which it fetched, or {@link #UNKNOWN_EPOCH}
    */
   public record Member(int broker, long epoch) {}
 
   /**
-   * The result for one partition.
-   *
-   * @param state as it is now; empty if refused
+   * The result of an ISR proposal for one partition.
+   * @param state the partition's new state; empty if the proposal was refused
    */
   public record Result(Uuid topicId, int partition, Errors error, Optional<PartitionImage> state) {}
 }

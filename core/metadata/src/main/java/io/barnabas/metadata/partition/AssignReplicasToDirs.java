@@ -20,9 +20,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A broker reports in which of its log directories replicas are intact, or that they are corrupt.
- * Each partition is decided separately. A report about an earlier generation of a replica is
- * refused, because it would undo a later decision, such as an unclean election.
+ * The command by which a broker reports, for each replica, the data directory in which it is
+ * intact, or that it is corrupt. Each partition is decided separately. A report about an earlier
+ * generation of a replica is refused, because it would undo a later decision, such as an unclean
+ * election.
  */
 public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignment> assignments)
     implements Command<List<AssignReplicasToDirs.Result>> {
@@ -36,10 +37,9 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
   }
 
   /**
-   * One result for each assignment, in their order.
-   *
-   * @throws org.apache.kafka.common.errors.StaleBrokerEpochException if the broker has been
-   *     registered again since, or is not registered
+   * Decides the reported assignments, and responds with one result for each, in the same order.
+   * @throws org.apache.kafka.common.errors.StaleBrokerEpochException if the broker has registered
+   * again since, or is not registered
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
@@ -98,26 +98,29 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
   }
 
   /**
-   * Whether the replica was in a directory that is gone. Its files may have moved out before. A
-   * broker makes no new files for a replica that the cluster relies on, so the reported files are
-   * files that it found.
+   * Returns whether the metadata places the replica in a directory that the broker no longer has.
+   * Its files may have been moved out before: a broker creates no new files for a replica in the
+   * ISR or the ELR, so any files that it reports already existed.
    */
   private boolean isGone(ClusterImage image, PartitionImage partition) {
     return Elections.isGone(
         partition.directoryOf(brokerId), image.broker(brokerId).orElseThrow().directories());
   }
 
-  /** Whether the files in the directory may be older than the broker's last files. */
+  /**
+   * Returns whether a directory is among the broker's former directories, so that its files may be
+   * older than the broker's newest files.
+   */
   private boolean mayBeOlder(ClusterImage image, Uuid directory) {
     return image.broker(brokerId).orElseThrow().former().stream()
         .anyMatch(former -> former.id().equals(directory));
   }
 
   /**
-   * The report about one replica.
-   *
-   * @param directory where the replica is intact; empty if it is corrupt
-   * @param version the state of the replica that the broker knew; empty from an earlier release
+   * A broker's report about one replica.
+   * @param directory the directory in which the replica is intact; empty if it is corrupt
+   * @param version the replica's state on which the report is based; empty if the broker runs an
+   * earlier release
    */
   public record Assignment(
       Uuid topicId, int partition, Optional<Uuid> directory, Optional<ReplicaVersion> version) {

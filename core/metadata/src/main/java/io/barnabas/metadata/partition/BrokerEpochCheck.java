@@ -4,15 +4,13 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
 
-/** Whether a request comes from the newest incarnation of a broker. */
+/** Checks that a request comes from a broker's current registration. */
 final class BrokerEpochCheck {
   private BrokerEpochCheck() {}
 
   /**
-   * Checks a broker's epoch.
-   *
-   * @throws StaleBrokerEpochException if the broker is unknown or has another epoch, with a
-   *     sentence for the broker
+   * Checks that a broker is registered with the given epoch.
+   * @throws StaleBrokerEpochException if the broker is unknown or has another epoch
    */
   static void check(ClusterImage image, int id, long epoch) {
     MetadataRecord.BrokerImage broker = image.brokers().get(id);

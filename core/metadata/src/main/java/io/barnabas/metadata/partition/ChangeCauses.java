@@ -13,15 +13,13 @@ import org.apache.kafka.common.Uuid;
 /**
  * Finds the causes of one partition's change. The command's trigger is not always the cause: when a
  * follower catches up, it may take over from a leader whose disk is full.
- *
- * @param trigger what made the controller look at the partition
+ * @param trigger the event that made the controller re-evaluate the partition
  */
 record ChangeCauses(
     Elections elections, Causes trigger, PartitionImage before, PartitionImage after) {
 
   /**
-   * The causes to record.
-   *
+   * Returns the causes to store with the partition's change.
    * @param completed whether the change completes a reassignment
    */
   Causes find(boolean completed) {
@@ -69,7 +67,10 @@ record ChangeCauses(
     return obstacle(replica).map(type -> Cause.of(type, replica)).orElse(named);
   }
 
-  /** What the image has against a replica. */
+  /**
+   * Returns the condition in the metadata that keeps a replica from leading or staying in the ISR,
+   * such as a fenced broker or a failed disk; empty if there is none.
+   */
   private Optional<Cause.Type> obstacle(int replica) {
     BrokerImage broker = elections.broker(replica).orElse(null);
     Uuid directory = (after.acceptsLossOf(before) ? before : after).directoryOf(replica);

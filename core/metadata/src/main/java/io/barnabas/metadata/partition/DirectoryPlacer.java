@@ -13,22 +13,25 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the log directory for a broker's new replica. Of the directories that take replicas and,
- * if possible, have free space, it takes the one with the fewest. The controller chooses and not
- * the broker, so that the cluster knows from the first record on which replicas are lost with a
- * directory. For one use by one thread.
+ * Chooses the data directory for a broker's new replica. Among the directories that are not
+ * cordoned and, if possible, not full, it picks the one with the fewest replicas. The controller
+ * chooses instead of the broker, so that the cluster knows from the first record on which replicas
+ * are lost with a directory. For a single use by one thread.
  */
 final class DirectoryPlacer {
   private final ClusterImage image;
 
-  /** The number of replicas in each directory, counted at the first use. */
+  /** The number of replicas in each directory; null until it is first needed. */
   private @Nullable Map<Uuid, Integer> counts;
 
   DirectoryPlacer(ClusterImage image) {
     this.image = image;
   }
 
-  /** {@link PartitionImage#UNASSIGNED} if the broker's directories are not known. */
+  /**
+   * Chooses the directory for a new replica on a broker. Returns {@link PartitionImage#UNASSIGNED}
+   * if the broker's directories are not known.
+   */
   Uuid place(int broker) {
     BrokerImage found = image.brokers().get(broker);
     if (found == null || found.directories().isEmpty()) {

@@ -13,9 +13,9 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Elects the leaders that the controller has chosen by comparing logs: after a crash of the
- * replicas that could lead, or after a follower has proved that the last leader lost records.
- * Returns how many partitions have a leader by this.
+ * The command that elects the leaders which the controller has chosen by comparing logs: after a
+ * crash of the replicas that could lead, or after a follower has proved that the last leader lost
+ * records. It responds with the number of partitions that got a leader.
  */
 public record ElectCompared(List<Choice> choices) implements Command<Integer> {
   public ElectCompared {
@@ -23,11 +23,11 @@ public record ElectCompared(List<Choice> choices) implements Command<Integer> {
   }
 
   /**
-   * The replicas with the newest records. They become the ISR, and one of them leads.
-   *
-   * @param partitionEpoch of the state in which the logs were compared
-   * @param newest with the epochs of their brokers. A broker that has restarted since it reported
-   *     its log may have lost records
+   * The replicas of one partition that have the newest records. They become the ISR, and one of
+   * them leads.
+   * @param partitionEpoch the epoch of the partition state in which the logs were compared
+   * @param newest the replicas with their broker epochs, because a broker that has restarted since
+   * it reported its log may have lost records
    */
   public record Choice(
       Uuid topicId, int partition, int partitionEpoch, List<AlterPartition.Member> newest) {

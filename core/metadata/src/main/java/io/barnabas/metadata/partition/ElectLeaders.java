@@ -23,11 +23,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Has leaders elected, each partition for itself: the preferred ones, or any replica at all for
- * partitions without a leader, which may lose acknowledged records.
- *
- * @param partitions empty for all partitions
- * @param comparison of the replicas of the partitions without a leader, if there was one
+ * The command for an operator's ElectLeaders request, decided for each partition separately. It
+ * elects either the preferred leaders or, for leaderless partitions, any replica, which may lose
+ * acknowledged records.
+ * @param partitions the partitions to elect leaders for; empty for all
+ * @param comparison the result of comparing the logs of the leaderless partitions, if that was done
  */
 public record ElectLeaders(
     ElectionType type, Optional<List<TopicPartition>> partitions, Optional<Comparison> comparison)
@@ -37,18 +37,20 @@ public record ElectLeaders(
   }
 
   /**
-   * What the replicas have reported of their logs.
-   *
-   * @param image the metadata before they were asked
-   * @param newest the replicas that lose the fewest records, for the partitions that no replica
-   *     serves. That includes a partition whose leader waits for a comparison of its log
+   * The result of comparing the replicas' logs before an unclean election.
+   * @param image the metadata from before the replicas were asked
+   * @param newest for each partition that is not served, the replica that loses the fewest records.
+   * This includes a partition whose leader waits for a comparison of its log
    */
   public record Comparison(ClusterImage image, Map<TopicPartition, Choice> newest) {
     public Comparison {
       newest = Map.copyOf(newest);
     }
 
-    /** Whether a replica has led since, and so may have newer records. */
+    /**
+     * Returns whether the partition's leader epoch has changed since the comparison, so that a
+     * replica may have newer records.
+     */
     boolean isOutdated(TopicImage topic, int number, PartitionImage now) {
       return image
           .partition(topic.id(), number)
@@ -58,16 +60,15 @@ public record ElectLeaders(
   }
 
   /**
-   * The replica that an unclean election takes.
-   *
-   * @param leaderEpoch of its last readable record
+   * The replica that an unclean election elects.
+   * @param leaderEpoch the epoch of its last readable record
    * @param isDamaged whether its log lacks records, so that it must be salvaged before it serves
    */
   public record Choice(int broker, int leaderEpoch, boolean isDamaged) {}
 
   /**
-   * One result for each partition. A request for all partitions gets results only for partitions
-   * that need an election.
+   * Elects the leaders, and responds with one result for each partition. A request for all
+   * partitions gets results only for those that need an election.
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
@@ -150,8 +151,9 @@ public record ElectLeaders(
   }
 
   /**
-   * Takes the replica that the comparison chose. If no replica has reported a log, it takes any
-   * intact one, and as the last resort one that is corrupt or has lost its directory.
+   * Returns the record of an unclean election of the replica that the comparison chose. If no
+   * replica has reported a log, it elects any intact replica, or as a last resort one that is
+   * corrupt or has lost its directory.
    */
   private static Optional<MetadataRecord> electUncleanly(
       Elections elections,
@@ -174,7 +176,10 @@ public record ElectLeaders(
                     change.get().acceptingLossOf(broker, before.leaderEpoch()).electedRecord()));
   }
 
-  /** Prefers a corrupt replica to a lost directory, and then the replicas that had most records. */
+  /**
+   * Returns the damaged replica to elect if no intact one is online. It prefers a corrupt replica
+   * to a lost directory, then members of the ISR, then replicas that a reassignment is not adding.
+   */
   private static Optional<Integer> lastResort(Elections elections, PartitionImage before) {
     return before.replicas().stream()
         .filter(elections::isActive)
@@ -202,9 +207,8 @@ public record ElectLeaders(
   }
 
   /**
-   * The result for one partition.
-   *
-   * @param message why there was no election
+   * The result of a requested election for one partition.
+   * @param message why there was no election; empty on success
    */
   public record Result(TopicPartition partition, Errors error, Optional<String> message) {}
 }

@@ -15,10 +15,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Has partitions continue from the newest records that are left, after a restore from older copies.
- * All replicas have said by then how much they have.
- *
- * @param restored the brokers that say that newer files than theirs do not exist
+ * The command that elects the replica with the newest remaining records after a restore from older
+ * copies. All replicas have reported their logs by then.
+ * @param restored the brokers that report that no newer files than theirs exist
  */
 public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
     implements Command<Integer> {
@@ -28,15 +27,17 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   }
 
   /**
-   * The replica with the newest records.
-   *
-   * @param partitionEpoch of the state in which the replicas were compared
-   * @param leaderEpoch of the replica's last record
+   * The replica of one partition that has the newest records.
+   * @param partitionEpoch the epoch of the partition state in which the replicas were compared
+   * @param leaderEpoch the epoch of the replica's last record
    */
   public record Newest(
       Uuid topicId, int partition, int partitionEpoch, int broker, int leaderEpoch) {}
 
-  /** Returns how many partitions have a leader by this. */
+  /**
+   * Elects the chosen replicas of the partitions that are unchanged since the comparison, and
+   * responds with the number of partitions that got a leader.
+   */
   @Override
   public Decision<Integer> decide(ClusterImage image, long nowMs) {
     Elections elections = new Elections(image);
@@ -65,7 +66,10 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
     }
   }
 
-  /** Whether no replica is awaited that is known to have all acknowledged records. */
+  /**
+   * Returns whether a partition has no leader, and no replica that is known to have all
+   * acknowledged records can still return.
+   */
   public static boolean isLost(
       ClusterImage image, PartitionImage partition, Set<Integer> restored) {
     return partition.leader() == PartitionImage.NO_LEADER
@@ -73,9 +77,10 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   }
 
   /**
-   * The brokers whose newest files of a partition have all acknowledged records. Only an operator
-   * gives them up: by unregistering the broker, or by marking its older files as restored. A disk
-   * that failed, or was not mounted, or is the wrong one, is awaited.
+   * Returns the brokers that a leaderless partition must wait for, because their newest files have
+   * all acknowledged records. Only an operator ends that wait, by unregistering the broker or by
+   * marking its older files as restored. A disk that has failed, is not mounted or is the wrong one
+   * is still awaited.
    */
   public static List<Integer> awaited(
       ClusterImage image, PartitionImage partition, Set<Integer> restored) {
@@ -102,7 +107,10 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
                 .anyMatch(former -> former.id().equals(partition.directoryOf(broker))));
   }
 
-  /** Whether a broker may have records of a partition: it is a member, and has the directory. */
+  /**
+   * Returns whether a broker may still have intact records of a partition: it is registered, still
+   * has the replica's directory, and the replica needs no repair.
+   */
   public static boolean mayHaveRecords(ClusterImage image, PartitionImage partition, int broker) {
     BrokerImage found = image.brokers().get(broker);
     return found != null

@@ -25,8 +25,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Says which replicas may lead, and changes partitions when brokers come and go. Its image must
- * have the brokers in their new states already. For one use by one thread.
+ * Determines which replicas may lead, and produces the partition changes that follow when brokers
+ * start, stop or fail. Its image must already have the brokers in their new states. For a single
+ * use by one thread.
  */
 public final class Elections {
   public static final String UNCLEAN = "unclean.leader.election.enable";
@@ -45,7 +46,10 @@ public final class Elections {
 
   public record Rules(int minInsyncReplicas, boolean unclean) {}
 
-  /** The topic's own setting, or the cluster's, or the default. */
+  /**
+   * Returns a topic's effective min.insync.replicas and unclean election setting: the topic's own
+   * value, or else the cluster's, or else the default.
+   */
   public Rules rules(TopicImage topic) {
     return rules.computeIfAbsent(topic.id(), id -> rules(image, topic.name()));
   }
@@ -62,27 +66,35 @@ public final class Elections {
     return image.broker(id);
   }
 
-  /** Whether a broker could lead, as far as the broker itself goes: alive, not about to stop. */
+  /**
+   * Returns whether a broker is registered, unfenced, not shutting down and without a hung disk.
+   */
   boolean isActive(int broker) {
     BrokerImage found = image.brokers().get(broker);
     return found != null && found.isActive();
   }
 
-  /** Whether a replica could lead: its broker is active, and has the directory that it is in. */
+  /**
+   * Returns whether a replica is fit to lead: its broker is active, and still has the replica's
+   * directory.
+   */
   boolean isOnline(int broker, Uuid directory) {
     return isActive(broker) && isThere(broker, directory);
   }
 
   /**
-   * Whether a replica could lead for want of another: its broker takes part, even if it is about to
-   * stop or its disk hangs, and has the directory that it is in.
+   * Returns whether a replica could lead if no other can: its broker is unfenced and still has the
+   * replica's directory, even if it is shutting down or has a hung disk.
    */
   boolean isThere(int broker, Uuid directory) {
     BrokerImage found = image.brokers().get(broker);
     return found != null && !found.fenced() && !isGone(directory, found.directories());
   }
 
-  /** Whether a replica can take records: its directory is not known to be full. */
+  /**
+   * Returns whether a replica can store more records: its broker is registered, and its directory
+   * is not known to be full.
+   */
   boolean hasRoom(int broker, Uuid directory) {
     BrokerImage found = image.brokers().get(broker);
     return found != null && found.hasSpaceIn(directory);
@@ -93,9 +105,9 @@ public final class Elections {
   }
 
   /**
-   * The online replicas that should lead: those with free space for records, and of these the ones
-   * that are not in maintenance. A condition that none meets is dropped. So leadership never goes
-   * from one full directory to another, and never in circles.
+   * Narrows the online replicas to the best candidates for leader: those with free disk space, and
+   * of these the ones that are not in maintenance. A condition that no replica meets is ignored. So
+   * leadership never moves from one full directory to another, and never in circles.
    */
   List<Integer> fittest(List<Integer> online, IntFunction<Uuid> directoryOf) {
     List<Integer> withSpace = ifAny(online, broker -> hasRoom(broker, directoryOf.apply(broker)));
@@ -107,7 +119,10 @@ public final class Elections {
     return some.isEmpty() ? brokers : some;
   }
 
-  /** Whether a broker takes part, or could, where no other replica can lead. */
+  /**
+   * Returns whether a broker has the only usable in-sync replica of any partition, so that no other
+   * broker could lead that partition.
+   */
   public boolean isNeeded(BrokerImage broker) {
     return image.topics().values().stream()
         .flatMap(topic -> topic.partitions().values().stream())
@@ -126,8 +141,8 @@ public final class Elections {
   }
 
   /**
-   * The changes when these brokers are no longer active: they leave the in-sync replicas, and other
-   * brokers lead.
+   * Returns the partition changes for brokers that are no longer active: they leave the ISRs, and
+   * other brokers take over their leaderships.
    */
   public List<MetadataRecord> without(Set<Integer> brokers, Causes trigger) {
     List<MetadataRecord> records = new ArrayList<>();
@@ -140,14 +155,13 @@ public final class Elections {
   }
 
   /**
-   * How a broker has started, compared with its last run.
-   *
-   * @param cause names the broker
+   * Describes how a broker has restarted, compared with its last run.
+   * @param cause the cause of the restart, whose node is the broker
    * @param directories the directories that it still has; empty if that is not known
    * @param isOld whether the files in a directory are older than the broker's last run
    * @param crashed whether the last run ended without a clean shutdown
    * @param unflushed the topics that may have acknowledged records before they were fsynced; empty
-   *     if any topic may have
+   * if any topic may have
    * @param unheard the brokers that have sent no heartbeat since this controller became active
    */
   public record Restart(
@@ -159,18 +173,15 @@ public final class Elections {
       Set<Integer> unheard) {}
 
   /**
-   * Like {@link #without}, for a broker that has started again and may have lost records or
-   * directories.
-   *
+   * Returns the partition changes for a broker that has restarted, and may have lost records or
+   * directories. It loses its leaderships and leaves the ISRs, and in addition:
    * <ul>
-   *   <li>A replica whose directory is gone, or whose topic does not fsync each record, is not
-   *       eligible. If it is the last in the ISR, it leads once its directory is back.
-   *   <li>A replica with older files leads only by an unclean election, even as the last in the
-   *       ISR.
-   *   <li>A replica that has crashed leads only after a comparison with the others. If no other
-   *       member of the ISR has sent a heartbeat either, they have probably all crashed. The ISR
-   *       then stays as it is and loses its leader, so that all members take part in the
-   *       comparison.
+   * <li>A replica whose directory is gone, or which crashed with a topic that does not fsync each
+   * record, is not eligible. If it is the last in the ISR, it leads once its directory is back.
+   * <li>A replica with older files leads only by an unclean election, even as the last in the ISR.
+   * <li>A replica that has crashed leads only after a comparison with the others. If no other
+   * member of the ISR has sent a heartbeat either, they have probably all crashed. The ISR then
+   * stays as it is and loses its leader, so that all members take part in the comparison.
    * </ul>
    */
   public List<MetadataRecord> afterRestart(Restart restart) {
@@ -190,7 +201,8 @@ public final class Elections {
       if (mayLackRecords || gone) {
         change.doubting(broker);
       }
-      // A replica that is gone cannot lead anyway, and its files are judged when they come back.
+      // A replica whose directory is gone cannot lead anyway. Its files are checked when they
+      // return.
       if (!gone && restart.isOld().test(partition.directoryOf(broker))) {
         change.distrusting(broker);
       }
@@ -212,7 +224,10 @@ public final class Elections {
         && partition.isr().stream().allMatch(each -> each == crashed || unheard.contains(each));
   }
 
-  /** Whether a replica's directory is known, and is none of its broker's. */
+  /**
+   * Returns whether a replica's directory is known to be missing from its broker's directories.
+   * False if either the directory or the broker's list is unknown.
+   */
   public static boolean isGone(Uuid directory, List<Uuid> directories) {
     return !directory.equals(PartitionImage.UNASSIGNED)
         && !directories.isEmpty()
@@ -220,8 +235,9 @@ public final class Elections {
   }
 
   /**
-   * The changes when a broker, or some of its directories, came or went. Partitions without a
-   * leader get one. Partitions that the broker can no longer lead get another leader.
+   * Returns the partition changes after a broker or some of its directories became available or
+   * unavailable. Leaderless partitions get a leader if possible, and partitions that the broker can
+   * no longer lead get another one.
    */
   public List<MetadataRecord> after(int broker, Causes trigger) {
     List<MetadataRecord> records = new ArrayList<>();
@@ -233,7 +249,10 @@ public final class Elections {
     return inShort(records);
   }
 
-  /** New leader epochs for all that a broker leads, or can lead now. */
+  /**
+   * Returns the changes that give a new leader epoch to every partition that a broker leads, and
+   * elect leaders for leaderless partitions. Used when a standalone node restarts.
+   */
   public List<MetadataRecord> leadingAnew(int broker) {
     Causes trigger = Causes.of(Cause.Type.REPLICA_RETURNED, broker);
     List<MetadataRecord> records = new ArrayList<>();
@@ -250,13 +269,13 @@ public final class Elections {
   }
 
   /**
-   * The changes that follow from new settings. Replicas are no longer eligible where records can
-   * now be acknowledged without them. Partitions without a leader get one where unclean elections
-   * are now allowed. Reassignments are complete where enough replicas are in sync now.
-   *
-   * <p>A higher minimum raises the partition epoch where replicas are eligible. A leader applies
-   * the response to an ISR expansion at once. With the old minimum it would then acknowledge
-   * records that these replicas lack, so its proposals are refused until it knows the new one.
+   * Returns the partition changes that follow from changes of min.insync.replicas or
+   * unclean.leader.election.enable. Replicas leave the ELR where records can now be acknowledged
+   * without them. Leaderless partitions get a leader where unclean elections are now allowed.
+   * Reassignments complete where enough replicas are now in sync.
+   * <p>A higher minimum raises the partition epoch where the ELR is not empty. A leader applies the
+   * response to an ISR expansion at once. With the old minimum it would then acknowledge records
+   * that the ELR lacks, so its proposals are refused until it knows the new one.
    */
   public static List<MetadataRecord> afterSettings(
       ClusterImage before, List<MetadataRecord> settings) {
@@ -289,8 +308,8 @@ public final class Elections {
   }
 
   /**
-   * The same changes in fewer bytes: one metadata record for all partitions of a topic in which
-   * only the leadership changes, for the same causes.
+   * Returns equivalent records that take fewer bytes. The partitions of a topic in which only the
+   * leader, ISR or ELR changes, for the same causes, share one LeadersChanged record.
    */
   List<MetadataRecord> inShort(List<MetadataRecord> records) {
     List<MetadataRecord> all = new ArrayList<>();
@@ -338,9 +357,10 @@ public final class Elections {
   }
 
   /**
-   * A new partition; empty if none of the brokers is active. It is empty, and so in sync on all
-   * active brokers. A replica in a full directory begins outside the ISR unless all are full,
-   * because its broker cannot create the log, and producers would wait until it is removed.
+   * Returns the initial state of a new partition on these brokers, or empty if none of them is
+   * active. The partition has no records, so all active brokers are in sync. A replica in a full
+   * directory begins outside the ISR unless all are full, because its broker cannot create the log,
+   * and producers would wait until it is removed.
    */
   public Optional<PartitionImage> newPartition(List<Integer> brokers) {
     List<Integer> active = brokers.stream().filter(this::isActive).toList();

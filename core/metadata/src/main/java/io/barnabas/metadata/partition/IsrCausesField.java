@@ -14,7 +14,10 @@ import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
  * no such field, and controllers of earlier releases ignore it.
  */
 public final class IsrCausesField {
-  /** Enough for the causes of a thousand followers. */
+  /**
+   * The maximum size of the tagged field, which is enough for the causes of a thousand followers. A
+   * longer field is ignored.
+   */
   private static final int MAX_BYTES = 16 << 10;
 
   private static final Set<Cause.Type> KNOWN_TO_LEADERS =
@@ -31,7 +34,10 @@ public final class IsrCausesField {
     return partition;
   }
 
-  /** The causes in a proposal; none if the field is missing or cannot be read. */
+  /**
+   * Returns the causes that a leader gave for removing followers in an AlterPartition request;
+   * empty if the field is missing or cannot be read.
+   */
   public static List<Cause> in(PartitionData partition) {
     return TaggedField.ISR_CAUSES
         .find(partition)
@@ -46,7 +52,8 @@ public final class IsrCausesField {
     try {
       return RecordInput.readAll(bytes, "The causes of an ISR change", in -> in.list(Cause::read));
     } catch (UnreadableMetadataException e) {
-      // A newer leader may know more causes. Its proposal counts anyway, as one without a cause.
+      // A newer leader may send causes that this release does not know. Its proposal still counts,
+      // without a cause.
       return List.of();
     }
   }

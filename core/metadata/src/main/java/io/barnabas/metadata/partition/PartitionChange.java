@@ -18,51 +18,56 @@ import java.util.function.IntPredicate;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A partition on its way to its next state: the one place where partitions change, so that these
- * rules hold for every change.
- *
+ * Computes the next state of one partition. All changes of partitions go through this class, so
+ * that the following rules always hold. A replica is <em>possibly incomplete</em> if it may lack
+ * acknowledged records: it has lost unsynced data or its directory, has older files, or needs a
+ * repair.
  * <ul>
- *   <li>A change is recorded with its causes.
- *   <li>The leader is in the in-sync replicas and online, or there is none. A leader goes on
- *       leading while that is so. Otherwise the first assigned replica leads that is in sync and
- *       online. Next comes an in-sync replica whose broker is about to stop or has a hung disk.
- *       Next comes the first eligible replica (KIP-966), which is then alone in the ISR. Last, if
- *       the topic allows unclean elections, comes the first online replica among the last ISR, or
- *       else among all. That replica may lack acknowledged records. After a restore of the cluster
- *       metadata, all replicas are compared first.
- *   <li>A replica whose directory is full does not lead if an in-sync replica has free space. That
- *       holds even if it leads already, or is preferred. The same goes for a broker in maintenance.
- *   <li>If the leader is online, all in-sync replicas are online. If no replica can lead, the
- *       in-sync replicas stay as they are: their list is never empty. If all of them are in doubt,
- *       the eligible replicas are in sync instead. Without eligible replicas, the doubt stays as
- *       long as there is no leader.
- *   <li>While fewer replicas are in sync than {@code min.insync.replicas} asks for, nothing is
- *       acknowledged. So the replicas that were in sync before still have all acknowledged records:
- *       they are the eligible replicas.
- *   <li>The partition epoch grows with each change, and with each proposal of a leader; the leader
- *       epoch with each change of the leader, when an assigned replica goes, and when a replica is
- *       corrupt, so that no leader relies on that replica's earlier position.
- *   <li>A replica that has crashed does not lead until {@link ElectCompared} has compared it with
- *       the others. While such a replica is online, the topic's setting starts no unclean election.
- *   <li>A replica that needs a repair is neither in the ISR nor eligible if another one is, and
- *       does not lead. Its broker's report or an operator's unclean election changes its health.
- *       Each change of the health begins a new generation.
- *   <li>A reassignment is complete when all added replicas are in sync, and as many of those that
- *       stay as {@code min.insync.replicas} asks for. If there will be fewer replicas than before,
- *       all that stay must be. A replica in doubt does not count, as all are after a restore.
+ * <li>A change is recorded with its causes.
+ * <li>The leader is in the ISR and online, or there is none. A leader keeps leading while that is
+ * so. Otherwise the first assigned replica leads that is in sync and online. Next comes an in-sync
+ * replica whose broker is about to stop or has a hung disk. Next comes the first replica of the ELR
+ * (KIP-966), which is then alone in the ISR. Last, if the topic allows unclean elections, comes the
+ * first online replica of the last ISR, or else of all. That replica may lack acknowledged records.
+ * After a restore of the cluster metadata, all replicas are compared first.
+ * <li>A replica whose directory is full does not lead if an in-sync replica has free space, even if
+ * it already leads or is preferred. The same goes for a broker in maintenance.
+ * <li>If the leader is online, the whole ISR is online. If no replica can lead, the ISR stays as it
+ * is, and is never empty. If all its members are possibly incomplete, the ELR becomes the ISR.
+ * Without an ELR, the partition records that its ISR may have older files for as long as it has no
+ * leader.
+ * <li>While the ISR is smaller than {@code min.insync.replicas}, nothing is acknowledged. So the
+ * replicas that were in sync before still have all acknowledged records: they are the ELR.
+ * <li>The partition epoch grows with each change, and with each proposal of a leader. The leader
+ * epoch grows with each change of the leader, when an assigned replica is removed, and when a
+ * replica is corrupt, so that no leader relies on that replica's earlier position.
+ * <li>A replica that has crashed does not lead until {@link ElectCompared} has compared it with the
+ * others. While such a replica is online, the topic's setting starts no unclean election.
+ * <li>A replica that needs a repair does not lead, and is in neither the ISR nor the ELR if another
+ * replica is. Its broker's report or an operator's unclean election changes its health. Each change
+ * of the health begins a new generation.
+ * <li>A reassignment is complete when all added replicas are in sync, and at least {@code
+ * min.insync.replicas} of those that stay. If there will be fewer replicas than before, all that
+ * stay must be in sync. A possibly incomplete replica does not count, and after a restore all
+ * replicas are such.
  * </ul>
- *
- * <p>For one use by one thread.
+ * <p>For a single use by one thread.
  */
 public final class PartitionChange {
   public enum Election {
-    /** The present leader stays if it can. */
+    /**
+     * The current leader stays if it can. Otherwise the first replica that has all acknowledged
+     * records is elected.
+     */
     ANY,
-    /** The preferred leader leads if it can, else as {@link #ANY}. */
+    /**
+     * The preferred replica becomes the leader if it can. Otherwise the ordinary election rules
+     * apply.
+     */
     PREFERRED,
     /**
-     * Like {@link #ANY}. If no other replica can lead, takes one that may lack acknowledged
-     * records.
+     * The ordinary election rules apply first. If they find no leader, a replica is elected that
+     * may lack acknowledged records.
      */
     UNCLEAN
   }
@@ -89,10 +94,9 @@ public final class PartitionChange {
   private int lastLeaderEpoch;
 
   /**
-   * A change of an existing partition.
-   *
-   * @param trigger what makes the controller change it
-   * @throws IllegalArgumentException if there is none of this number
+   * Starts a change of an existing partition.
+   * @param trigger the event that makes the controller change the partition
+   * @throws IllegalArgumentException if the topic has no partition with this number
    */
   public PartitionChange(Elections elections, TopicImage topic, int number, Causes trigger) {
     PartitionImage found = topic.partitions().get(number);
@@ -116,7 +120,10 @@ public final class PartitionChange {
     }
   }
 
-  /** These are in sync, as the leader says or a comparison of the logs has shown. */
+  /**
+   * Sets the ISR to these brokers, as the leader has proposed or a comparison of the logs has
+   * shown. They no longer count as crashed.
+   */
   public PartitionChange inSync(List<Integer> brokers) {
     isr = List.copyOf(brokers);
     brokers.forEach(crashed::remove);
@@ -124,9 +131,9 @@ public final class PartitionChange {
   }
 
   /**
-   * Other replicas are assigned.
-   *
-   * @param all the preferred leader first; those added and those to be removed are among them
+   * Sets the partition's replica assignment.
+   * @param all all replicas, the preferred leader first, including those that are being added or
+   * removed
    */
   public PartitionChange assign(List<Integer> all, List<Integer> added, List<Integer> toBeRemoved) {
     replicas = List.copyOf(all);
@@ -135,13 +142,13 @@ public final class PartitionChange {
     return this;
   }
 
-  /** A leader is sought in this way. */
+  /** Sets the type of election that this change performs. */
   public PartitionChange electing(Election kind) {
     election = kind;
     return this;
   }
 
-  /** A replica is intact in this directory. */
+  /** Records that a broker's replica is intact in this data directory. */
   PartitionChange inDirectory(int broker, Uuid directory) {
     if (before.healthOf(broker) != ReplicaHealth.INTACT) {
       marked.put(broker, ReplicaHealth.INTACT);
@@ -150,7 +157,10 @@ public final class PartitionChange {
     return this;
   }
 
-  /** A replica's broker has found it corrupt. That changes nothing if the replica is marked. */
+  /**
+   * Marks an intact replica as corrupt, as its broker has reported, and starts a new leader epoch.
+   * Changes nothing if the replica is already not intact.
+   */
   PartitionChange corrupt(int broker) {
     return before.healthOf(broker) == ReplicaHealth.INTACT
         ? marking(broker, ReplicaHealth.CORRUPT).leadingAnew()
@@ -158,7 +168,8 @@ public final class PartitionChange {
   }
 
   /**
-   * The broker may repair or copy the replica in any directory, and reports that one afterwards.
+   * Sets a replica's health, and clears its directory. The broker may repair or copy the replica in
+   * any directory, and reports that directory afterwards.
    */
   private PartitionChange marking(int broker, ReplicaHealth health) {
     marked.put(broker, health);
@@ -166,21 +177,21 @@ public final class PartitionChange {
     return this;
   }
 
-  /** This replica may have crashed, so it leads only after a comparison. */
+  /** Marks a replica as possibly crashed, so that it leads only after a comparison of the logs. */
   PartitionChange crashed(int broker) {
     crashed.add(broker);
     return this;
   }
 
-  /** There is a new leader epoch even if the leader stays. */
+  /** Makes this change start a new leader epoch even if the leader stays the same. */
   PartitionChange leadingAnew() {
     leadingAnew = true;
     return this;
   }
 
   /**
-   * There is a new partition epoch even if all else stays, so that nothing that was decided for the
-   * present one is carried out any more.
+   * Makes this change raise the partition epoch even if nothing else changes, so that pending
+   * proposals for the current epoch are refused.
    */
   PartitionChange asBarrier() {
     barrier = true;
@@ -188,7 +199,8 @@ public final class PartitionChange {
   }
 
   /**
-   * This replica's records are in doubt. It is not eligible, and not in sync if another replica is.
+   * Marks a replica as possibly lacking acknowledged records. It leaves the ELR, and leaves the ISR
+   * unless no other replica is in sync.
    */
   PartitionChange doubting(int broker) {
     doubtful.add(broker);
@@ -196,7 +208,8 @@ public final class PartitionChange {
   }
 
   /**
-   * Like {@link #doubting}. Even as the last in-sync replica, it leads only by an unclean election.
+   * Marks a replica as having older files than those that made it in sync. It leaves the ISR and
+   * the ELR if it can, and even as the last in-sync replica it leads only by an unclean election.
    */
   PartitionChange distrusting(int broker) {
     distrusted.add(broker);
@@ -204,10 +217,10 @@ public final class PartitionChange {
   }
 
   /**
-   * This replica has the newest records of all that are left: it leads if it can, and nothing is
-   * known of the others.
-   *
-   * @param epoch of its last record, which may be newer than the epoch in the cluster metadata
+   * Makes the replica with the newest remaining records the only member of the ISR, and the leader
+   * if it can be. The leader epoch jumps, because acknowledged records may be lost.
+   * @param epoch the leader epoch of the replica's last record, which may be newer than the epoch
+   * in the cluster metadata
    */
   PartitionChange continuingFrom(int broker, int epoch) {
     before.isr().forEach(this::doubting);
@@ -223,22 +236,25 @@ public final class PartitionChange {
   }
 
   /**
-   * This damaged replica leads with what it can read, and all others are copied again.
-   *
-   * @param epoch as for {@link #continuingFrom}
+   * Elects a damaged replica with the records that it can still read, and marks all other replicas
+   * to be copied again.
+   * @param epoch the leader epoch of the replica's last record
    */
   PartitionChange acceptingLossOf(int broker, int epoch) {
     replicas.forEach(each -> marking(each, ReplicaHealth.SUPERSEDED));
     return marking(broker, ReplicaHealth.LOSS_ACCEPTED).continuingFrom(broker, epoch);
   }
 
-  /** The change as a metadata record; empty if all stays as it is. */
+  /** Returns the change as a metadata record; empty if nothing changes. */
   public Optional<MetadataRecord> record() {
     PartitionImage next = next();
     return next.equals(before) ? Optional.empty() : Optional.of(record(next));
   }
 
-  /** Like {@link #record}, but only if a leader begins a new epoch. */
+  /**
+   * Returns the change as a metadata record only if it gives the partition a leader in a new leader
+   * epoch; otherwise empty.
+   */
   Optional<MetadataRecord> electedRecord() {
     PartitionImage next = next();
     return next.leaderEpoch() == before.leaderEpoch() || next.leader() == PartitionImage.NO_LEADER
@@ -251,12 +267,13 @@ public final class PartitionChange {
     return new MetadataRecord.PartitionChanged(topic.id(), number, next, causes);
   }
 
-  /** The next state; the same as before if nothing changes. */
+  /** Computes the partition's next state, which equals the previous state if nothing changes. */
   PartitionImage next() {
     completeReassignment();
     Result result = elect(known());
     for (int broker : replicas) {
-      // The operator accepted the loss of a replica that an unclean election has replaced since.
+      // The operator had accepted this replica's loss, but another unclean election has replaced it
+      // since.
       if (healthOf(broker) == ReplicaHealth.LOSS_ACCEPTED && !result.isr().contains(broker)) {
         marking(broker, ReplicaHealth.CORRUPT);
       }
@@ -272,7 +289,10 @@ public final class PartitionChange {
         : image(result, leaderEpoch, before.partitionEpoch() + 1);
   }
 
-  /** The in-sync replicas that are still assigned, and beyond doubt if any is. */
+  /**
+   * Returns the ISR members that are still assigned, without those that may lack acknowledged
+   * records, unless all of them may. Falls back to the previous ISR if none is assigned.
+   */
   private List<Integer> known() {
     List<Integer> assigned = those(isr, replicas::contains);
     List<Integer> sound = those(assigned, broker -> !isDoubtful(broker));
@@ -311,9 +331,10 @@ public final class PartitionChange {
   }
 
   /**
-   * If all in-sync replicas are in doubt, the eligible replicas take their place. These have all
-   * acknowledged records, and the partition waits for them. Otherwise this change would forget the
-   * doubt, and the next change would elect a replica that may lack records.
+   * Returns the outcome for a partition that no replica can lead. If all ISR members may lack
+   * acknowledged records, the ELR becomes the ISR, and the partition waits for those replicas.
+   * Otherwise the next change would no longer know that the ISR's logs may be incomplete, and would
+   * elect one of them.
    */
   private Result withoutLeader(List<Integer> known, List<Integer> eligible) {
     return known.stream().allMatch(this::isDoubtful) && !eligible.isEmpty()
@@ -371,7 +392,10 @@ public final class PartitionChange {
     return crashed.stream().anyMatch(broker -> !isDoubtful(broker) && isOnline(broker));
   }
 
-  /** The replicas that have all acknowledged records, beside these in-sync replicas. */
+  /**
+   * Returns the ELR that goes with the given ISR: the other replicas that still have all
+   * acknowledged records. It is empty if the ISR is large enough to acknowledge new records.
+   */
   private List<Integer> eligible(List<Integer> inSync) {
     int minimum = elections.rules(topic).minInsyncReplicas();
     if (inSync.size() >= PartitionImage.enoughInSync(minimum, replicas, adding)) {

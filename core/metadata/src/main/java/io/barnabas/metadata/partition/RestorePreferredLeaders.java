@@ -14,7 +14,9 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Has preferred leaders lead again, and responds with how many do. Skips what has changed since.
+ * The command that moves the leadership of partitions back to their preferred replicas, and
+ * responds with the number of partitions moved. It skips partitions that have changed since they
+ * were selected.
  */
 public record RestorePreferredLeaders(List<Candidate> candidates) implements Command<Integer> {
   /** A partition that its preferred replica could lead, as of one partition epoch. */
@@ -24,7 +26,7 @@ public record RestorePreferredLeaders(List<Candidate> candidates) implements Com
     candidates = List.copyOf(candidates);
   }
 
-  /** All partitions that their preferred replicas could lead, but do not. */
+  /** Returns all partitions that their preferred replica could lead, but does not. */
   public static List<Candidate> candidatesIn(ClusterImage image) {
     Elections elections = new Elections(image);
     List<Candidate> found = new ArrayList<>();
@@ -64,7 +66,10 @@ public record RestorePreferredLeaders(List<Candidate> candidates) implements Com
     return new Decision<>(elections.inShort(records), records.size());
   }
 
-  /** The changes that have one broker lead wherever it is preferred and can. */
+  /**
+   * Returns the records that elect a broker for every partition of which it is the preferred
+   * replica and able to lead.
+   */
   public static List<MetadataRecord> on(ClusterImage image, int broker, Cause cause) {
     Elections elections = new Elections(image);
     List<MetadataRecord> records = new ArrayList<>();

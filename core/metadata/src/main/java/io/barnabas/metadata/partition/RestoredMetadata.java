@@ -11,15 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first metadata records of a cluster that goes on with metadata from a backup. The in-sync
- * replicas in the backup say nothing about later records. So no replica leads before {@link
- * ElectNewest} has compared them all.
+ * Produces the first metadata records of a cluster that continues with metadata from a backup. The
+ * ISRs in the backup say nothing about later records, so no replica leads before all replicas' logs
+ * are compared for {@link ElectNewest}.
  */
 public final class RestoredMetadata {
   private RestoredMetadata() {}
 
   /**
-   * The metadata records by which partitions wait for the comparison. A single replica needs none.
+   * Returns the records that make each partition leaderless until all its replicas are compared.
+   * Partitions with a single replica need no comparison, and are left alone.
    */
   public static List<MetadataRecord> records(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
@@ -40,7 +41,10 @@ public final class RestoredMetadata {
     return records;
   }
 
-  /** The partition without a leader until its replicas were compared. */
+  /**
+   * Returns the change that makes a partition leaderless until the logs of all its replicas have
+   * been compared.
+   */
   public static MetadataRecord.LeaderAndIsr waiting(int partition, PartitionImage state) {
     return new MetadataRecord.LeaderAndIsr(
         partition,
@@ -52,7 +56,10 @@ public final class RestoredMetadata {
         new IsrTrust(IsrTrust.Comparison.ALL_REPLICAS, List.of(), state.trust().uncleanEpoch()));
   }
 
-  /** Whether a partition waits for that comparison. */
+  /**
+   * Returns whether a partition is waiting for the logs of all its replicas to be compared after a
+   * restore.
+   */
   public static boolean isWaiting(PartitionImage partition) {
     return partition.trust().comparison() == IsrTrust.Comparison.ALL_REPLICAS;
   }

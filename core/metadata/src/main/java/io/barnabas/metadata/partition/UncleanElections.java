@@ -14,10 +14,9 @@ public final class UncleanElections {
   private UncleanElections() {}
 
   /**
-   * The number of partitions that get a leader which was corrupt, or neither in the ISR nor
-   * eligible before.
-   *
-   * @param before the image that the metadata records were decided on
+   * Counts the unclean elections in metadata records: the partitions whose new leader was corrupt,
+   * or was in neither the ISR nor the ELR.
+   * @param before the image on which the records were decided
    */
   public static int among(List<MetadataRecord> records, ClusterImage before) {
     long unclean = 0;

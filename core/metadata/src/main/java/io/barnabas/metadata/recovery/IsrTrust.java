@@ -15,7 +15,10 @@ import java.util.List;
  *     may lack acknowledged records of earlier epochs without having lost anything itself
  */
 public record IsrTrust(Comparison comparison, List<Integer> crashed, int uncleanEpoch) {
-  /** Any member may lead. */
+  /**
+   * The normal state, in which any member of the ISR or the ELR may lead without a comparison of
+   * the logs.
+   */
   public static final IsrTrust FULL = new IsrTrust(Comparison.NONE, List.of(), 0);
 
   /** Which replicas must be compared because their files may be older. The ordinals are stored. */
@@ -27,8 +30,9 @@ public record IsrTrust(Comparison comparison, List<Integer> crashed, int unclean
      */
     OLDER_FILES,
     /**
-     * The ISR says nothing about the records, because the metadata itself was restored or the last
-     * members are gone for good. The replica with the newest records leads once all have reported.
+     * The ISR says nothing about the records, because the metadata itself was restored or its last
+     * members are permanently gone. The replica with the newest records leads once all replicas
+     * have reported.
      */
     ALL_REPLICAS
   }
@@ -37,7 +41,7 @@ public record IsrTrust(Comparison comparison, List<Integer> crashed, int unclean
     crashed = List.copyOf(crashed);
   }
 
-  /** A copy in which these replicas must be compared. */
+  /** Returns a copy with another requirement for which replicas must be compared. */
   public IsrTrust with(Comparison other) {
     return new IsrTrust(other, crashed, uncleanEpoch);
   }

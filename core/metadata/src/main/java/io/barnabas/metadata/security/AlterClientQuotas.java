@@ -16,11 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * Sets and removes the quotas of users, clients and addresses. Each entity is decided separately.
- * Its quotas are changed all or none.
- *
- * <p>Where Kafka carries out the first of two alterations of one entity and responds that it was
- * refused, none is carried out here. Names of hosts are not looked up.
+ * The command that sets and removes the quotas of users, client IDs and IP addresses. Each entity
+ * is decided separately, and its quotas are changed atomically.
+ * <p>If a request alters one entity twice, Kafka applies the first alteration but responds that it
+ * was refused; this command applies neither. Host names are not resolved.
  */
 public record AlterClientQuotas(List<Alteration> alterations, boolean validateOnly)
     implements Command<List<AlterClientQuotas.EntityResult>> {
@@ -28,7 +27,10 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
     alterations = List.copyOf(alterations);
   }
 
-  /** One result for each entity, in the order in which the request first names it. */
+  /**
+   * Decides the quota changes, and responds with one result for each entity, in the order in which
+   * the request first names it.
+   */
   @Override
   public Decision<List<EntityResult>> decide(ClusterImage image, long nowMs) {
     Map<ClientQuotaEntity, List<Alteration>> byEntity = new LinkedHashMap<>();
@@ -78,15 +80,13 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
 
   /**
    * The change of one quota.
-   *
-   * @param value empty removes it
+   * @param value the new value; empty removes the quota
    */
   public record Op(String key, Optional<Double> value) {}
 
   /**
-   * The result for one entity.
-   *
-   * @param message why it was refused
+   * The result of altering one entity's quotas.
+   * @param message why the alteration was refused; empty on success
    */
   public record EntityResult(ClientQuotaEntity entity, Errors error, Optional<String> message) {}
 }

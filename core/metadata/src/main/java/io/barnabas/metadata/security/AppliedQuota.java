@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
 /**
- * The quota that a client has to keep. All clients of the same user and client id share it, as far
- * as these are given.
- *
- * @param key such as producer_byte_rate
- * @param user empty if it is for all users together
- * @param clientId empty if it is for all client ids together
+ * The quota that applies to a client. All clients with the same user and client ID share it, as far
+ * as these are present.
+ * @param key the quota's name, such as producer_byte_rate
+ * @param user empty if all users share the quota
+ * @param clientId empty if all client IDs share the quota
  */
 public record AppliedQuota(
     String key, double value, Optional<String> user, Optional<String> clientId) {
 
   /**
-   * Finds the quota in Kafka's order: first the user's own, then the default for users, then a
-   * quota that names no user. Within each of these, client ids have the same order.
+   * Finds the quota that applies to a client, in Kafka's order of precedence: first the user's own,
+   * then the default for users, then a quota that names no user. Within each of these, client IDs
+   * have the same order.
    */
   public static Optional<AppliedQuota> find(
       SecurityImage security, String key, String user, String clientId) {
@@ -41,7 +41,10 @@ public record AppliedQuota(
     return Optional.empty();
   }
 
-  /** How an entity names its user or client id; the first that is found counts. */
+  /**
+   * How a quota entity refers to its user or client ID: by name, as the default, or not at all. The
+   * constants are in the order of precedence.
+   */
   private enum Part {
     NAMED,
     DEFAULT,

@@ -13,9 +13,12 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
-/** Which quotas there can be, and which of them a filter finds. */
+/** Validates client quota entities and values, and finds the quotas that match a filter. */
 public final class ClientQuotas {
-  /** How far a number of bytes may be from a whole one, as with Kafka. */
+  /**
+   * How far the value of an integer quota may be from a whole number and still be accepted, as in
+   * Kafka.
+   */
   private static final double ROUNDING = 1e-6;
 
   private static final Set<String> TYPES =
@@ -43,9 +46,12 @@ public final class ClientQuotas {
     DOUBLE
   }
 
-  /** The quotas that an entity can have. */
+  /** The names and value types of the quotas that one kind of entity can have. */
   record Keys(Map<String, Type> types) {
-    /** Throws an {@link InvalidRequestException} if a quota cannot have the value. */
+    /**
+     * Throws an {@link InvalidRequestException} if the quota's name is unknown or its value is
+     * invalid.
+     */
     void validate(String key, double value) {
       Type type = types.get(key);
       if (type == null) {
@@ -76,9 +82,8 @@ public final class ClientQuotas {
   }
 
   /**
-   * The quotas that an entity can have.
-   *
-   * @throws InvalidRequestException if there can be no such entity
+   * Validates a quota entity, and returns the names and types of the quotas that it can have.
+   * @throws InvalidRequestException if the entity is invalid
    */
   static Keys keysFor(ClientQuotaEntity entity) {
     Map<String, String> entries = new TreeMap<>(entity.entries());
@@ -111,11 +116,10 @@ public final class ClientQuotas {
   }
 
   /**
-   * The quotas of the entities that match all components of a filter.
-   *
-   * @param strict whether entities with further parts do not match
-   * @throws InvalidRequestException if the components cannot be together
-   * @throws UnsupportedVersionException if there is no such type of entity
+   * Returns the quotas of the entities that match all components of a filter.
+   * @param strict whether to exclude entities that have components which the filter lacks
+   * @throws InvalidRequestException if the components cannot be combined
+   * @throws UnsupportedVersionException if an entity type is unknown
    */
   public static Map<ClientQuotaEntity, Map<String, Double>> find(
       SecurityImage security, List<ClientQuotaFilterComponent> components, boolean strict) {
@@ -160,7 +164,8 @@ public final class ClientQuotas {
     if (!entries.containsKey(type)) {
       return false;
     }
-    // A missing match means any, an empty one the default of its type, which has no name.
+    // A null match accepts any name. An empty one selects the type's default entity, which has no
+    // name.
     Optional<String> wanted = component.match();
     return wanted == null || Objects.equals(entries.get(type), wanted.orElse(null));
   }

@@ -21,9 +21,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Adds ACLs, each separately. A rule that exists already is not added again.
- *
- * @param newIds an id for each new rule
+ * The command that adds ACLs, each decided separately. An ACL that already exists is not added
+ * again.
+ * @param newIds supplies an ID for each new ACL
  */
 public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
     implements Command<List<CreateAcls.Result>> {
@@ -31,7 +31,7 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
     bindings = List.copyOf(bindings);
   }
 
-  /** One result for each rule, in their order. */
+  /** Validates and adds the ACLs, and responds with one result for each, in the same order. */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
     Set<AclBinding> present = new HashSet<>(image.security().acls().values());
@@ -54,7 +54,7 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
 
   private static void validate(AclBinding binding) {
     ResourcePattern pattern = binding.pattern();
-    // The library refuses ANY and MATCH itself.
+    // Kafka's client library already refuses the filter-only values ANY and MATCH.
     if (binding.isUnknown()) {
       throw new InvalidRequestException("The ACL is of a kind that the controller does not know");
     }
@@ -76,9 +76,8 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
   }
 
   /**
-   * The result for one rule.
-   *
-   * @param message why it was refused
+   * The result of creating one ACL.
+   * @param message why it was refused; empty on success
    */
   public record Result(Errors error, Optional<String> message) {}
 }

@@ -5,7 +5,10 @@ import java.net.InetAddress;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
-/** Addresses as rules and quotas name them. Nothing is looked up. */
+/**
+ * Validates and matches the hosts, IP addresses and CIDR ranges in ACLs and quotas. No DNS lookup
+ * is made.
+ */
 public final class HostPatterns {
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}");
 
@@ -16,7 +19,7 @@ public final class HostPatterns {
 
   private HostPatterns() {}
 
-  /** Whether the text is an address or can be the name of a host. */
+  /** Returns whether the text is an IP address or a syntactically valid host name. */
   static boolean isAddressOrHost(String text) {
     return isAddress(text) || (HOST.matcher(text).matches() && !text.contains(".."));
   }
@@ -30,9 +33,9 @@ public final class HostPatterns {
   }
 
   /**
-   * Checks the host of an ACL: any text, but a range of addresses must be one.
-   *
-   * @throws InvalidRequestException with a sentence for the client
+   * Validates the host of an ACL. Any non-empty text is accepted, but a text with a slash must be a
+   * valid CIDR range.
+   * @throws InvalidRequestException with a message for the client
    */
   static void validate(String host) {
     if (host.isEmpty()) {
@@ -57,10 +60,9 @@ public final class HostPatterns {
   }
 
   /**
-   * Whether the host of an ACL includes a client's address.
-   *
+   * Returns whether the host of an ACL matches a client's address.
    * @param host * for all, an address, or a range such as 10.0.0.0/8
-   * @param address of the client, as text
+   * @param address the client's IP address, as text
    */
   public static boolean includes(String host, String address) {
     return host.equals(ALL) || host.equals(address) || isInRange(host, address);

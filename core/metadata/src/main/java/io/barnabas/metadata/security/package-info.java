@@ -1,5 +1,6 @@
 /**
- * Owns the rules for new ACLs and for client quotas, which several features apply. Start at {@link
+ * Owns the validation rules for new ACLs and for client quotas, which several features apply. They
+ * are pure functions of the metadata image. Start at {@link
  * io.barnabas.metadata.security.CreateAcls}.
  */
 @NullMarked

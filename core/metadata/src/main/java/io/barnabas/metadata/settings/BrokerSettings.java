@@ -8,32 +8,33 @@ import java.util.function.BinaryOperator;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * The settings of brokers, as far as the cluster has a say in them.
- *
+ * Describes which broker settings can be changed through the cluster metadata.
  * @param changeable the settings that can be changed while brokers run
- * @param atStart the names of all other settings
- * @param nearest gives, for a name and a value that Kafka takes and nodes do not, the value that
- *     counts instead; else the same value
+ * @param atStart the names of all other settings, which are read only at startup
+ * @param nearest maps a name and a value that Kafka accepts but Barnabas does not to the value that
+ * is used instead; other values are returned unchanged
  */
 public record BrokerSettings(
     ConfigDef changeable, Set<String> atStart, BinaryOperator<String> nearest) {
   private static final String LISTENER = "listener.name.";
 
-  /** A response names at most so many settings, and only counts the rest. */
+  /**
+   * The maximum number of settings that an error message lists by name. The rest are only counted.
+   */
   private static final int MAX_NAMED = 5;
 
   public BrokerSettings {
     atStart = Set.copyOf(atStart);
   }
 
-  /** For settings whose values all count as they are. */
+  /** Creates a description of settings whose values are all used as given. */
   public BrokerSettings(ConfigDef changeable, Set<String> atStart) {
     this(changeable, atStart, (_, value) -> value);
   }
 
   /**
-   * The name without those of a listener and a SASL mechanism, which may have their own values of a
-   * setting.
+   * Returns a setting's name without the prefix of a listener and a SASL mechanism, with which
+   * these can have their own values.
    */
   public static String withoutListener(String name) {
     int end = name.indexOf('.', LISTENER.length());
@@ -47,14 +48,18 @@ public record BrokerSettings(
         : rest;
   }
 
-  /** The name of a setting in hours or minutes, in its form with milliseconds. */
+  /**
+   * Returns the name of the millisecond form of a setting whose name ends in ".hours" or
+   * ".minutes"; other names are unchanged.
+   */
   static String inMillis(String name) {
     return name.replaceFirst("\\.(hours|minutes)$", ".ms");
   }
 
   /**
-   * The reason why these settings cannot be changed. Names only a few of them: a request can have
-   * any number, and the controller's other work waits meanwhile.
+   * Returns the error message that says why these settings cannot be changed dynamically. It lists
+   * only a few of them, because a request can have any number, and the controller's other work
+   * waits meanwhile.
    */
   public String refusal(Set<String> names) {
     Set<String> all = new TreeSet<>(atStart);

@@ -6,15 +6,15 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The canonical form of a setting's value: {@code 7} for {@code 007}. So programs read a value in
- * the form in which they would write it.
+ * Normalizes a setting's value to its canonical form, such as {@code 7} for {@code 007}. Programs
+ * then read a value in the form in which they would write it.
  */
 public final class CanonicalValue {
   private CanonicalValue() {}
 
   /**
-   * Returns the same text if the setting is unknown or the value is invalid. The validation refuses
-   * these.
+   * Returns the canonical form of a setting's value. The text is returned unchanged for a password,
+   * an unknown setting or an invalid value; validation refuses the last two.
    */
   public static String of(ConfigDef definitions, String name, String value) {
     ConfigKey key = definitions.configKeys().get(name);

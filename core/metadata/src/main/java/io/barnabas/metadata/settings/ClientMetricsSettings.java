@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of a subscription to clients' metrics, under Kafka's names. */
 public final class ClientMetricsSettings {
-  /** How often clients push, or ask again if nothing is subscribed, where no setting says it. */
+  /**
+   * The default interval at which clients push their metrics, or ask again for subscriptions if
+   * they have none.
+   */
   public static final int DEFAULT_INTERVAL_MS = 300_000;
 
   private static final String INTERVAL = "interval.ms";
@@ -43,13 +46,12 @@ public final class ClientMetricsSettings {
 
   /**
    * A subscription to the metrics of some clients.
-   *
-   * @param metrics how the names of the metrics begin; {@code *} stands for all
-   * @param match a pattern for each attribute of a client that counts; all must match
+   * @param metrics the prefixes of the metrics' names; {@code *} stands for all
+   * @param match a pattern for each client attribute that is tested; all must match
    */
   public record Subscription(List<String> metrics, int intervalMs, Map<String, Pattern> match) {}
 
-  /** The subscription that has these settings. They must be {@linkplain #validate valid}. */
+  /** Parses a subscription from its settings, which must be {@linkplain #validate valid}. */
   public static Subscription read(Map<String, String> own) {
     Map<String, Object> values = DEFINITIONS.parse(own);
     Map<String, Pattern> match = new TreeMap<>();
@@ -69,7 +71,9 @@ public final class ClientMetricsSettings {
     return new ConfigDef(DEFINITIONS);
   }
 
-  /** A value in the form in which it is stored and shown. */
+  /**
+   * Returns a client metrics setting's value in the canonical form in which it is stored and shown.
+   */
   public static String plain(String name, String value) {
     return CanonicalValue.of(DEFINITIONS, name, value);
   }
@@ -100,10 +104,9 @@ public final class ClientMetricsSettings {
   }
 
   /**
-   * Checks the settings of a subscription.
-   *
-   * @throws InvalidRequestException if one is unknown or the interval is out of bounds
-   * @throws InvalidConfigurationException if another value cannot be
+   * Validates the settings of a client metrics subscription.
+   * @throws InvalidRequestException if a setting is unknown or the interval is out of bounds
+   * @throws InvalidConfigurationException if another value is invalid
    */
   public static void validate(Map<String, String> own) {
     for (String name : new TreeMap<>(own).keySet()) {

@@ -5,8 +5,8 @@ import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The range of a setting of the type DOUBLE. The library's ranges let NaN through, which is neither
- * below nor above their ends.
+ * A range validator for settings of type DOUBLE that also refuses NaN. Kafka's own ranges accept
+ * NaN, because it is neither below nor above their ends.
  */
 public final class DecimalRange implements Validator {
   private final Range range;
@@ -15,12 +15,12 @@ public final class DecimalRange implements Validator {
     this.range = range;
   }
 
-  /** Both ends included. */
+  /** Returns a validator that accepts the numbers between two bounds, both inclusive. */
   public static DecimalRange between(Number least, Number most) {
     return new DecimalRange(Range.between(least, most));
   }
 
-  /** Any number from that on. */
+  /** Returns a validator that accepts any number greater than or equal to the bound. */
   public static DecimalRange atLeast(Number least) {
     return new DecimalRange(Range.atLeast(least));
   }

@@ -22,7 +22,10 @@ public record GroupBounds(
     int heartbeatIntervalMs,
     Streams streams,
     Share share) {
-  /** From the settings group.streams.min.session.timeout.ms, and so on. */
+  /**
+   * The bounds for the settings of streams groups, from the node's
+   * group.streams.min.session.timeout.ms and related settings.
+   */
   public record Streams(
       int minSessionTimeoutMs,
       int maxSessionTimeoutMs,
@@ -33,7 +36,10 @@ public record GroupBounds(
   /** A broker's default for a setting, and the range for a group's own value. */
   public record Bounded(int min, int byDefault, int max) {}
 
-  /** From the settings group.share.min.session.timeout.ms, and so on. */
+  /**
+   * The bounds and defaults for the settings of share groups, from the node's
+   * group.share.min.session.timeout.ms and related settings.
+   */
   public record Share(
       Bounded sessionTimeoutMs,
       Bounded heartbeatIntervalMs,

@@ -19,8 +19,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
- * The settings that a group can have of its own, under Kafka's names, whether or not the group is
- * there yet.
+ * Defines and validates the group-level settings, under Kafka's names. They can be set before the
+ * group exists.
  */
 public final class GroupSettings {
   private static final String NO_EFFECT = " Stored only: it changes nothing here.";
@@ -32,7 +32,8 @@ public final class GroupSettings {
   private static final String HEARTBEAT = "consumer.heartbeat.interval.ms";
 
   /**
-   * The default ranges of Kafka's brokers, for settings that {@link GroupBounds} does not cover.
+   * The allowed ranges of the group settings that {@link GroupBounds} does not cover. They are the
+   * defaults of Kafka's brokers.
    */
   private static final Map<String, Range> RANGES =
       Map.ofEntries(
@@ -51,25 +52,24 @@ public final class GroupSettings {
   private GroupSettings() {}
 
   /**
-   * Names, types, defaults, bounds and meanings. Settings that Kafka hides unless they are set are
-   * marked as internal.
+   * Returns the names, types, defaults, bounds and descriptions of all group settings. Those that
+   * Kafka hides unless they are set are marked as internal.
    */
   public static ConfigDef definitions() {
     return new ConfigDef(DEFINITIONS);
   }
 
-  /** A value in the form in which it is stored and shown. */
+  /** Returns a group setting's value in the canonical form in which it is stored and shown. */
   public static String plain(String name, String value) {
     return CanonicalValue.of(DEFINITIONS, name, value);
   }
 
   /**
-   * Checks all settings of a group. If changed bounds exclude a stored setting, the next change of
-   * the group must correct or remove it.
-   *
+   * Validates all settings of a group. If changed bounds exclude a stored setting, the next change
+   * of the group must correct or remove it.
    * @param bounds the node's bounds
    * @throws InvalidConfigurationException if a setting is unknown or its value is invalid, with a
-   *     sentence for the client
+   * message for the client
    */
   public static void validate(Map<String, String> own, GroupBounds bounds) {
     for (String name : new TreeMap<>(own).keySet()) {
@@ -102,7 +102,10 @@ public final class GroupSettings {
     }
   }
 
-  /** Compares two settings, if the group has at least one of them. */
+  /**
+   * Throws unless the first setting's value is greater than the second's, using defaults for
+   * missing values. Nothing is checked if the group sets neither.
+   */
   private static void checkGreater(
       Map<String, String> own, String greater, long greaterDefault, String less, long lessDefault) {
     if ((own.containsKey(greater) || own.containsKey(less))
@@ -150,7 +153,7 @@ public final class GroupSettings {
     }
   }
 
-  /** Both included. */
+  /** A range of allowed values, with both bounds inclusive. */
   private record Range(long least, long most) {
     Range(GroupBounds.Bounded bounds) {
       this(bounds.min(), bounds.max());
@@ -179,12 +182,15 @@ public final class GroupSettings {
     };
   }
 
-  /** Whether the number has no unit. */
+  /** Returns whether a setting is a number of replicas, and so has no unit. */
   private static boolean isCount(String name) {
     return name.endsWith(".replicas");
   }
 
-  /** The broker's setting that a group's is inherited from, as Kafka names it; else its own. */
+  /**
+   * Returns Kafka's name of the broker setting from which a group setting is inherited, or the
+   * group setting's own name if there is none.
+   */
   public static String brokerSynonym(String name) {
     return switch (name) {
       case ASSIGNOR -> "group.streams.assignors";

@@ -10,14 +10,17 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What the schema registry must know of a restore from the bucket. The source may have registered
- * schemas after its last backup, and tiered records may have their IDs.
- *
- * @param endOffset of the restored records in {@code _schemas}; 0 if there are none
- * @param skippedIds how many IDs the registry leaves out before its first change
+ * What the schema registry must know about a restore from the bucket. The source cluster may have
+ * registered schemas after its last backup, and tiered records may carry their IDs, so those IDs
+ * must not be reused.
+ * @param endOffset the end offset of the restored records in {@code _schemas}; 0 if there are none
+ * @param skippedIds how many IDs the registry skips before its first change
  */
 public record RestoredSchemas(long endOffset, int skippedIds) {
-  /** Empty unless the cluster was restored from a bucket. */
+  /**
+   * Reads the facts about restored schemas from the metadata; empty unless the cluster was restored
+   * from a bucket.
+   */
   public static Optional<RestoredSchemas> of(ClusterImage image) {
     Map<String, String> stored = image.configsOf(RemoteSegmentsTopic.RESOURCE);
     return Optional.ofNullable(stored.get(RemoteSegmentsTopic.SKIPPED_SCHEMA_IDS))
@@ -34,7 +37,10 @@ public record RestoredSchemas(long endOffset, int skippedIds) {
         .containsKey(RestoreQuery.FROM);
   }
 
-  /** The metadata records that store this. */
+  /**
+   * Returns the metadata records that store these values as hidden settings of the remote segments
+   * topic.
+   */
   public List<MetadataRecord> records() {
     return List.of(
         RemoteSegmentsTopic.store(RemoteSegmentsTopic.SCHEMAS_END_OFFSET, Long.toString(endOffset)),

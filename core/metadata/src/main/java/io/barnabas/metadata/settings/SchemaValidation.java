@@ -16,7 +16,10 @@ public enum SchemaValidation {
   public static final String OF_KEYS = "key.schema.validation";
   public static final String OF_VALUES = "value.schema.validation";
 
-  /** One of these settings, from a topic's own. */
+  /**
+   * Returns the validation mode that a topic's own settings give for keys or values, depending on
+   * the setting's name; OFF if it is not set.
+   */
   public static SchemaValidation of(String name, Map<String, String> own) {
     return switch (own.getOrDefault(name, "").trim()) {
       case "count" -> COUNT;
@@ -29,7 +32,10 @@ public enum SchemaValidation {
     return of(OF_KEYS, own) != OFF || of(OF_VALUES, own) != OFF;
   }
 
-  /** Nodes of earlier releases would check nothing, and refuse every change of such a topic. */
+  /**
+   * Refuses a topic's settings if they enable schema validation below the required feature level.
+   * Nodes of earlier releases would validate nothing, and refuse every change of such a topic.
+   */
   public static void checkLevel(ClusterImage image, Map<String, String> own) {
     if (isAnyOn(own) && Features.release(image) < ReleaseLevels.SCHEMA_VALIDATION) {
       throw new InvalidConfigurationException(

@@ -16,17 +16,25 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
- * Refuses the changes of {@code _schemas} after which a registry would give out its IDs again. It
- * applies while a registered broker has a registry, and not to a mirror's copy.
+ * Refuses changes of the {@code _schemas} topic that could lose schemas, after which the registry
+ * would reuse their IDs. The protection applies while a registered broker has a registry, and not
+ * to a mirror's copy.
  */
 public final class SchemasProtection {
   public static final String TOPIC = "_schemas";
 
-  /** A broker with a registry registers with it, so that dedicated controllers know too. */
+  /**
+   * The pseudo feature that a broker with a schema registry lists in its registration, so that
+   * dedicated controllers know about the registry too.
+   */
   public static final FeatureRange REGISTRY =
       new FeatureRange("barnabas.schema.registry", (short) 0, (short) 1);
 
-  /** Stored only to end the protection. So other registries and Kafka can copy all settings. */
+  /**
+   * The name of the topic setting that disables the protection of {@code _schemas}. It is stored
+   * only for that purpose, so that other registries and Kafka can normally copy all of the topic's
+   * settings.
+   */
   public static final String SETTING = "schema.registry.protection.enable";
 
   private static final String POLICY = "cleanup.policy";
@@ -38,10 +46,9 @@ public final class SchemasProtection {
   private SchemasProtection() {}
 
   /**
-   * Refuses a change if the topic is protected.
-   *
-   * @param change begins the sentence, as in "Deleting it"
-   * @throws PolicyViolationException with a sentence for the operator
+   * Throws if the topic is the protected {@code _schemas} topic.
+   * @param change describes the refused change as the start of a sentence, such as "Deleting it"
+   * @throws PolicyViolationException with a message for the operator
    */
   public static void check(ClusterImage image, TopicImage topic, String change) {
     Optional<String> refusal = refusal(image, topic, change);
@@ -50,7 +57,10 @@ public final class SchemasProtection {
     }
   }
 
-  /** The sentences of {@link #check}; empty if the topic is not protected. */
+  /**
+   * Returns the error message for a change of the protected {@code _schemas} topic; empty if the
+   * topic is not protected.
+   */
   public static Optional<String> refusal(ClusterImage image, TopicImage topic, String change) {
     return isOfRegistry(image, topic) && image.mirrors().topic(topic.id()).isEmpty()
         ? Optional.of(
@@ -61,8 +71,9 @@ public final class SchemasProtection {
   }
 
   /**
-   * The settings that a topic gets with its promotion. A mirror does not copy them, and the copy
-   * could be given weaker ones while it was not protected.
+   * Returns the records that give a mirrored {@code _schemas} topic safe fsync and election
+   * settings when it is promoted. A mirror does not copy them, and the copy could have been given
+   * weaker ones while it was unprotected.
    */
   public static List<MetadataRecord> settingsAtPromotion(ClusterImage image, TopicImage topic) {
     return isOfRegistry(image, topic)
@@ -72,7 +83,11 @@ public final class SchemasProtection {
         : List.of();
   }
 
-  /** The registry does not begin to write a topic with several partitions. */
+  /**
+   * Returns whether the topic is {@code _schemas}, a broker runs a registry, and the protection is
+   * not disabled. A topic with several partitions does not count, because the registry never starts
+   * writing to it.
+   */
   private static boolean isOfRegistry(ClusterImage image, TopicImage topic) {
     return topic.name().equals(TOPIC)
         && topic.partitions().size() == 1
@@ -81,8 +96,9 @@ public final class SchemasProtection {
   }
 
   /**
-   * Checks a change of a topic's own settings. Records cannot be deleted while it is only
-   * compacted.
+   * Refuses a change of the protected {@code _schemas} topic's settings that could lose schemas:
+   * another cleanup policy, unclean elections, or deferred fsyncs. Its records cannot be deleted
+   * while it is only compacted.
    */
   public static void checkChange(
       ClusterImage image, String name, Map<String, String> before, Map<String, String> after) {

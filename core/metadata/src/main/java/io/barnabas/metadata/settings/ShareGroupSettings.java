@@ -41,7 +41,10 @@ public final class ShareGroupSettings {
   public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
   public static final String COPY_RECORD = "errors.deadletterqueue.copy.record.enable";
 
-  /** A setting of topics, unlike the others. */
+  /**
+   * The name of the setting by which a topic accepts dead letters. Unlike the other settings in
+   * this class, it belongs to topics.
+   */
   public static final String TOPIC_OPT_IN = "errors.deadletterqueue.group.enable";
 
   public static final int DEFAULT_BACKOFF_MS = 2_000;
@@ -49,16 +52,19 @@ public final class ShareGroupSettings {
   private static final String BY_DURATION = "by_duration:";
   private static final long MAX_AGE_MS = Duration.ofDays(3_650).toMillis();
 
-  /** Earlier controllers refuse every change of a group that has one of these settings. */
+  /**
+   * The group settings that were introduced with share groups. Controllers of earlier releases
+   * refuse every change of a group that has one of them.
+   */
   private static final List<String> NEWER =
       List.of(BACKOFF_MODE, BACKOFF_MS, MAX_BACKOFF_MS, DELAY_MS, TTL_MS);
 
   private ShareGroupSettings() {}
 
   /**
-   * Refuses the settings of a topic or a group that only nodes with share groups accept.
-   *
-   * @throws InvalidConfigurationException if the cluster may have other nodes
+   * Refuses settings of a topic or group that need share groups, if the cluster's feature level is
+   * too low for them.
+   * @throws InvalidConfigurationException if the cluster may have nodes without share groups
    */
   public static void checkLevel(ClusterImage image, Map<String, String> settings) {
     Optional<String> newer =
@@ -87,7 +93,10 @@ public final class ShareGroupSettings {
     }
   }
 
-  /** The dead letter topic in a group's own settings; empty if the group has none. */
+  /**
+   * Returns the name of the dead letter topic in a group's own settings, or an empty string if the
+   * group has none.
+   */
   public static String deadLetterTopic(Map<String, String> own) {
     return own.getOrDefault(DEAD_LETTER_TOPIC, "").trim();
   }
@@ -106,7 +115,10 @@ public final class ShareGroupSettings {
         "Whether share groups may write their dead letters to this topic.");
   }
 
-  /** Adds all but the settings that every type of group has. */
+  /**
+   * Adds the definitions of the settings that only share groups have: delivery, scheduling and dead
+   * letters.
+   */
   static void define(ConfigDef d) {
     delivery(d);
     schedule(d);

@@ -6,17 +6,20 @@ import java.util.Optional;
 
 /** Finds the name that a person probably meant by an unknown name. */
 public final class SimilarName {
-  /** Names that differ more than that have nothing to do with each other. */
+  /** The maximum edit distance at which a known name is still suggested for an unknown one. */
   private static final int MAX_EDITS = 3;
 
   private SimilarName() {}
 
-  /** The nearest known name, if any is near. */
+  /** Returns the known name that is closest to the given one, if it is at most three edits away. */
   public static Optional<String> of(String name, Collection<String> known) {
     return of(name, known, MAX_EDITS);
   }
 
-  /** The nearest known name, if it takes few enough edits of single letters. */
+  /**
+   * Returns the known name that is closest to the given one, if its edit distance is at most {@code
+   * maxEdits}.
+   */
   public static Optional<String> of(String name, Collection<String> known, int maxEdits) {
     return known.stream()
         // Each extra letter is one edit. So even a very long name is compared with few others.
@@ -25,13 +28,19 @@ public final class SimilarName {
         .min(Comparator.comparingInt((String each) -> edits(name, each)).thenComparing(e -> e));
   }
 
-  /** A sentence that says that no setting has this name, and suggests a similar name. */
+  /**
+   * Returns an error message that says that no setting has this name, and suggests a similar name
+   * if there is one.
+   */
   public static String noSetting(String name, Collection<String> known) {
     return "There is no setting named %s%s."
         .formatted(name, of(name, known).map(near -> " (" + near + "?)").orElse(""));
   }
 
-  /** How many letters have to be put in, taken out or changed (Levenshtein's distance). */
+  /**
+   * Returns the Levenshtein distance: how many characters must be inserted, removed or replaced to
+   * turn one text into the other.
+   */
   private static int edits(String from, String to) {
     int[] row = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {

@@ -10,8 +10,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
- * A topic's settings that only tune how its records are stored. Tools copy them from Kafka with all
- * the others, and a refusal would lose those too. So every value that Kafka takes is taken.
+ * Defines the topic settings that only tune how records are stored. Tools copy them from Kafka
+ * along with all other settings, and a refusal would lose those too, so every value that Kafka
+ * accepts is accepted.
  */
 final class StorageTuning {
   private static final String NO_EFFECT = " Stored only: it changes nothing here.";

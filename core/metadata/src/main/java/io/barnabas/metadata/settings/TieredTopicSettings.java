@@ -26,7 +26,10 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 public final class TieredTopicSettings {
   public static final String ENABLE = "remote.storage.enable";
 
-  /** Not a topic's setting. It is "true" among the inherited values on a node that has a store. */
+  /**
+   * The name of the node setting that enables tiered storage. It is not a topic setting, but
+   * appears as "true" among a topic's inherited values on a node that has an object store.
+   */
   public static final String SYSTEM_ENABLE = "remote.log.storage.system.enable";
 
   private static final String COPY_DISABLE = "remote.log.copy.disable";
@@ -39,16 +42,16 @@ public final class TieredTopicSettings {
     return isOn(ENABLE, own);
   }
 
-  /** Whether a topic's setting is one of these. */
+  /** Returns whether a topic setting with this name concerns tiered storage. */
   public static boolean includes(String name) {
     return name.startsWith("remote.") || name.startsWith("local.retention.");
   }
 
   /**
-   * Checks a change of a topic's settings, which are valid each by itself.
-   *
-   * @param before none for a new topic
-   * @throws InvalidConfigurationException with a sentence for the client
+   * Checks a change of a topic's settings against the rules of tiered storage. Each setting must
+   * already be valid by itself.
+   * @param before the previous settings; empty for a new topic
+   * @throws InvalidConfigurationException with a message for the client
    */
   public static void checkChange(
       ClusterImage image,
@@ -78,7 +81,10 @@ public final class TieredTopicSettings {
     checkRetention("bytes", after, inherited);
   }
 
-  /** The records that begin a new generation and new epochs where some records end tiering. */
+  /**
+   * Returns the records that must follow setting changes which turn tiering off: each affected
+   * topic gets a new tiering generation and new leader epochs.
+   */
   public static List<MetadataRecord> afterSettings(
       ClusterImage image, List<MetadataRecord> decided) {
     List<MetadataRecord> records = new ArrayList<>();
@@ -103,7 +109,10 @@ public final class TieredTopicSettings {
     return records;
   }
 
-  /** Controllers of earlier releases refuse every change of a topic that has another value. */
+  /**
+   * Refuses non-default tiering settings if the cluster's feature level is too low for them.
+   * Controllers of earlier releases refuse every change of a topic that has such a value.
+   */
   private static void checkLevel(ClusterImage image, Map<String, String> own) {
     if (Features.release(image) < ReleaseLevels.TIERED_STORAGE) {
       for (String name : own.keySet()) {
@@ -151,7 +160,7 @@ public final class TieredTopicSettings {
     return Boolean.parseBoolean(settings.getOrDefault(name, "").trim());
   }
 
-  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are no dependency.
+  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency of this module.
   private static void require(boolean holds, String sentence, Object... values) {
     if (!holds) {
       throw new InvalidConfigurationException(sentence.formatted(values));

@@ -1,14 +1,14 @@
 package io.barnabas.metadata.settings;
 
-/** A topic-level setting as it is in effect. */
+/** The effective value of a topic setting, and where that value comes from. */
 public record TopicSetting(String name, String value, Source source) {
-  /** The source of a setting's value, the strongest first. */
+  /** Where a topic setting's value comes from, in the order of precedence. */
   public enum Source {
-    /** The topic's own. */
+    /** The value is set on the topic itself. */
     TOPIC,
-    /** The node's or the cluster's value for all topics. */
+    /** The value is inherited from the node's or the cluster's setting for all topics. */
     NODE,
-    /** The setting's built-in default. */
+    /** The value is the setting's built-in default. */
     DEFAULT
   }
 }

@@ -29,8 +29,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
- * The settings that a topic can have of its own, under Kafka's names. All are honoured, apart from
- * some of {@link StorageTuning}.
+ * Defines and validates the topic-level settings, under Kafka's names. All of them take effect,
+ * except for some of {@link StorageTuning}.
  */
 public final class TopicSettings {
   private static final int MIB = 1024 * 1024;
@@ -60,7 +60,7 @@ public final class TopicSettings {
     return key != null && key.type == ConfigDef.Type.LIST;
   }
 
-  /** A value in the form in which it is stored and shown. */
+  /** Returns a topic setting's value in the canonical form in which it is stored and shown. */
   public static String plain(String name, String value) {
     String plain = CanonicalValue.of(DEFINITIONS, name, value);
     // Kafka reads any negative size as no limit. Earlier releases know only -1.
@@ -90,7 +90,10 @@ public final class TopicSettings {
     checkTogether(own, inherited);
   }
 
-  /** Why no topic can have this setting, as a sentence. */
+  /**
+   * Returns a sentence that says why a topic setting's name or value is invalid; empty if both are
+   * valid.
+   */
   public static Optional<String> refusal(String name, String value) {
     try {
       DEFINITIONS.parse(Map.of(name, value));
@@ -102,7 +105,10 @@ public final class TopicSettings {
         : Optional.of("Barnabas has no setting " + name + ".");
   }
 
-  /** The setting behind a typo, a broker's name for it, or a name with another unit or none. */
+  /**
+   * Returns the topic setting that an unknown name probably means: it may be a typo, the broker's
+   * name for the setting, or a name with another unit or none.
+   */
   private static Optional<String> meant(String unknown) {
     String name = BrokerSettings.inMillis(unknown.replaceFirst("^log\\.", ""));
     return DEFINITIONS.names().contains(name + ".ms")
@@ -121,11 +127,10 @@ public final class TopicSettings {
   }
 
   /**
-   * Like {@link #validate(Map, Map)}, with the rules for a topic of this name. Groups and
-   * transactions are promised that their records are on disk, so internal topics cannot choose a
-   * weaker promise.
-   *
-   * @throws InvalidConfigurationException with a sentence for the client
+   * Validates a topic's settings, including the special rules for internal topics. For example,
+   * groups and transactions rely on their records being on disk, so an internal topic cannot defer
+   * fsyncs.
+   * @throws InvalidConfigurationException with a message for the client
    */
   public static void validate(
       String topic, Map<String, String> own, Map<String, String> inherited) {
@@ -153,9 +158,10 @@ public final class TopicSettings {
   }
 
   /**
-   * The values that a topic of this name inherits. An internal topic is always fsynced before each
-   * acknowledgement, and retention never deletes the state of share groups. The schema registry's
-   * topic inherits neither deferred fsyncs nor unclean elections.
+   * Returns those of the node's or cluster's values that a topic of this name inherits. An internal
+   * topic is always fsynced before each acknowledgement, and retention never deletes the state of
+   * share groups. The schema registry's topic inherits neither deferred fsyncs nor unclean
+   * elections.
    */
   public static Map<String, String> inheritedBy(String topic, Map<String, String> inherited) {
     boolean hasSchemas = topic.equals(SchemasProtection.TOPIC);
@@ -174,9 +180,8 @@ public final class TopicSettings {
   }
 
   /**
-   * All settings of a topic as they are in effect, by name.
-   *
-   * @param own the topic's settings
+   * Returns the effective values of all settings of a topic, sorted by name.
+   * @param own the topic's own settings
    * @param inherited the values for settings that the topic does not have
    */
   public static List<TopicSetting> effective(
@@ -204,8 +209,8 @@ public final class TopicSettings {
   }
 
   /**
-   * The value in effect.
-   *
+   * Returns the effective value of a topic setting: the topic's own, or else the inherited one, or
+   * else the default.
    * @throws IllegalArgumentException if there is no such setting
    */
   public static String valueOf(

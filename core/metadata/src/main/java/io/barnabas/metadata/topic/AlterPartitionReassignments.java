@@ -22,24 +22,25 @@ public record AlterPartitionReassignments(
     targets = List.copyOf(targets);
   }
 
-  /** One result for each target, in their order. */
+  /**
+   * Starts or cancels the reassignments, and responds with one result for each target, in the same
+   * order.
+   */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
     return new ReassignmentAlteration(image, this).decide();
   }
 
   /**
-   * Where a partition is to be.
-   *
-   * @param replicas the preferred leader first; empty for the protocol's null: back to the brokers
-   *     that it was on
+   * The requested replicas of one partition.
+   * @param replicas the target brokers, the preferred leader first. Empty stands for the protocol's
+   * null, which cancels the reassignment
    */
   public record Target(TopicPartition partition, Optional<List<Integer>> replicas) {}
 
   /**
-   * The result for one target.
-   *
-   * @param message why it was refused
+   * The result of starting or cancelling one partition's reassignment.
+   * @param message why it was refused; empty on success
    */
   public record Result(TopicPartition partition, Errors error, Optional<String> message) {}
 }

@@ -18,25 +18,26 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, Partit
     topics = List.copyOf(topics);
   }
 
-  /** One result for each name, in the order in which the request first names it. */
+  /**
+   * Adds the partitions, and responds with one result for each topic, in the order in which the
+   * request first names it.
+   */
   @Override
   public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {
     return new PartitionCreation(image, this, /* isOfClient= */ true).decide();
   }
 
   /**
-   * How a topic is to grow.
-   *
-   * @param partitions how many it has afterwards
-   * @param assignments the brokers of each new partition, the preferred leader first; empty leaves
-   *     it to the controller
+   * The request to add partitions to one topic.
+   * @param partitions the total number of partitions afterwards
+   * @param assignments the brokers of each new partition, the preferred leader first; empty lets
+   * the controller choose
    */
   public record Growth(String topic, int partitions, Optional<List<List<Integer>>> assignments) {}
 
   /**
-   * The result for one topic.
-   *
-   * @param message why it was refused
+   * The result of adding partitions to one topic.
+   * @param message why it was refused; empty on success
    */
   public record TopicResult(String topic, Errors error, Optional<String> message) {}
 }

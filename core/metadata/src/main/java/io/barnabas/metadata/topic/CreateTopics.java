@@ -12,10 +12,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Creates topics. A refused topic does not stop the others.
- *
+ * The command that creates topics. A refused topic does not stop the others.
  * @param validateOnly whether to validate only, and change nothing
- * @param ids where ids of new topics come from; ids that mean something in the protocol are skipped
+ * @param ids supplies the IDs of new topics; reserved IDs are skipped
  */
 public record CreateTopics(
     List<NewTopic> topics,
@@ -28,18 +27,21 @@ public record CreateTopics(
     topics = List.copyOf(topics);
   }
 
-  /** One result for each name, in the order in which the request first names it. */
+  /**
+   * Creates the topics, and responds with one result for each name, in the order in which the
+   * request first names it.
+   */
   @Override
   public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {
     return new TopicCreation(image, this).decide();
   }
 
   /**
-   * A topic as the client wants it.
-   *
-   * @param partitions how many, or -1 for the default or with assignments
-   * @param replicationFactor how many replicas, or -1 for the default or with assignments
-   * @param assignments where the replicas go, all partitions or none
+   * A topic that a client requests to create.
+   * @param partitions the number of partitions; -1 for the default, or if assignments are given
+   * @param replicationFactor the number of replicas; -1 for the default, or if assignments are
+   * given
+   * @param assignments the brokers of all partitions, or empty to let the controller choose
    * @param configs the topic's own settings; an empty value stands for the protocol's null
    */
   public record NewTopic(
@@ -62,13 +64,12 @@ public record CreateTopics(
   }
 
   /**
-   * The result for one topic.
-   *
-   * @param id empty if refused, or only validated
-   * @param message why it was refused
-   * @param partitions how many, or -1 if refused
-   * @param replicationFactor how many replicas, or -1 if refused
-   * @param configs all settings as they are in effect; none if refused
+   * The result of creating one topic.
+   * @param id the topic's ID; empty if it was refused or only validated
+   * @param message why it was refused; empty on success
+   * @param partitions the number of partitions; -1 if refused
+   * @param replicationFactor the number of replicas; -1 if refused
+   * @param configs the effective values of all settings; empty if refused
    */
   public record TopicResult(
       String name,

@@ -34,15 +34,14 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
     topics = List.copyOf(topics);
   }
 
-  /** For a client without a quota. */
+  /** Creates a command to delete topics without a limit on the rate of partition deletions. */
   public DeleteTopics(List<Named> topics) {
     this(topics, PartitionQuota.UNLIMITED);
   }
 
   /**
-   * A topic by its name or by its id, never both.
-   *
-   * @param id {@link Uuid#ZERO_UUID} if named by its name
+   * Identifies a topic to delete by either its name or its ID.
+   * @param id {@link Uuid#ZERO_UUID} if the name is given
    */
   public record Named(Optional<String> name, Uuid id) {
     public static Named byName(String name) {
@@ -55,16 +54,15 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
   }
 
   /**
-   * The result for one topic.
-   *
-   * @param name empty if asked by an id that is unknown
-   * @param id {@link Uuid#ZERO_UUID} if asked by a name that is unknown
-   * @param message why it was refused
+   * The result of deleting one topic.
+   * @param name empty if the request gave an unknown ID
+   * @param id {@link Uuid#ZERO_UUID} if the request gave an unknown name
+   * @param message why the deletion was refused; empty on success
    */
   public record TopicResult(
       Optional<String> name, Uuid id, Errors error, Optional<String> message) {}
 
-  /** One result for each topic that the request names. */
+  /** Deletes the topics, and responds with one result for each topic that the request names. */
   @Override
   public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {
     quota.begin();
@@ -106,7 +104,10 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
     }
   }
 
-  /** A topic named in two ways is not deleted: the client is confused about which it means. */
+  /**
+   * Refuses the deletion of a topic that the request identifies both by name and by ID, because the
+   * client may think that they are two topics.
+   */
   private static void checkMentions(int mentions) {
     if (mentions > 1) {
       throw new InvalidRequestException(

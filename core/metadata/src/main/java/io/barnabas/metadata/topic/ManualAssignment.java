@@ -14,16 +14,17 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 
-/** Checks the places of replicas that a client asks for. */
+/** Validates the replica assignments that a client specifies explicitly. */
 public final class ManualAssignment {
   private ManualAssignment() {}
 
   /**
-   * Checks the brokers of one partition.
-   *
-   * @param present the brokers that have replicas of it already
-   * @param expectedReplicas how many the topic's other partitions have; -1 if this is the first
-   * @throws InvalidReplicaAssignmentException with a sentence for the client
+   * Validates the brokers that a client has assigned to one partition: they must be registered,
+   * distinct and able to take a replica.
+   * @param present the brokers that already have replicas of the partition
+   * @param expectedReplicas the number of replicas of the topic's other partitions; -1 if any
+   * number is allowed
+   * @throws InvalidReplicaAssignmentException with a message for the client
    */
   public static void check(
       ClusterImage image, List<Integer> brokers, List<Integer> present, int expectedReplicas) {
@@ -59,7 +60,10 @@ public final class ManualAssignment {
     }
   }
 
-  /** The records that keep the balancer away from a topic's partitions in a range. */
+  /**
+   * Returns the records that pin a range of a topic's partitions, so that the balancer does not
+   * move them; none if the cluster has no balancer.
+   */
   static List<MetadataRecord> pins(ClusterImage image, Uuid topicId, int first, int count) {
     return IntStream.range(first, first + count)
         .filter(_ -> ReleaseLevels.hasBalancer(image))
@@ -69,10 +73,9 @@ public final class ManualAssignment {
   }
 
   /**
-   * A new partition on these brokers. It is empty, so all active brokers are in sync. The first of
-   * these leads.
-   *
-   * @throws InvalidReplicaAssignmentException if none is active, with a sentence for the client
+   * Returns the initial state of a new partition on these brokers. It has no records, so all active
+   * brokers are in sync, and normally the first of them leads.
+   * @throws InvalidReplicaAssignmentException if none of the brokers is active
    */
   static PartitionImage newPartition(Elections elections, int number, List<Integer> brokers) {
     return elections

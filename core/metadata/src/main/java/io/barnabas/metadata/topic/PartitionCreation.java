@@ -27,7 +27,10 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides one {@link CreatePartitions}. For one use. */
+/**
+ * Decides one {@link CreatePartitions} command, which adds partitions to topics. An instance is
+ * used only once.
+ */
 final class PartitionCreation {
   private final ClusterImage image;
   private final CreatePartitions command;
@@ -142,7 +145,10 @@ final class PartitionCreation {
     given.forEach(brokers -> ManualAssignment.check(image, brokers, List.of(), replicas));
   }
 
-  /** On from where the last partition is. */
+  /**
+   * Chooses the brokers of a topic's additional partitions, continuing the round robin after the
+   * topic's last partition.
+   */
   private List<List<Integer>> place(TopicImage topic, int existing, int additional) {
     PartitionImage last = topic.partitions().get(existing - 1);
     int firstPlace = last == null ? existing : placer.placeOf(last.replicas().getFirst()) + 1;

@@ -2,9 +2,11 @@ package io.barnabas.metadata.topic;
 
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 
-/** Limits how many partitions a client creates and deletes in a time. For one request. */
+/**
+ * Limits the rate at which a client creates and deletes partitions. An instance serves one request.
+ */
 public interface PartitionQuota {
-  /** Allows any number. */
+  /** A quota that allows any number of partitions to be created or deleted. */
   PartitionQuota UNLIMITED =
       new PartitionQuota() {
         @Override
@@ -15,15 +17,15 @@ public interface PartitionQuota {
       };
 
   /**
-   * Begins a decision of the request. The controller may have to decide a request again: then this
-   * gives back the quota that the earlier decision took.
+   * Called at the start of each attempt to decide the request. If the controller decides the
+   * request again, this refunds what the earlier attempt has charged.
    */
   void begin();
 
   /**
-   * Takes the partitions of one topic.
-   *
-   * @throws ThrottlingQuotaExceededException if the client must wait; nothing is taken then
+   * Charges the partitions of one topic to the client's quota.
+   * @throws ThrottlingQuotaExceededException if the client must wait, in which case nothing is
+   * charged
    */
   void take(int partitions);
 }

@@ -13,10 +13,9 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A topic that continues one of another cluster, and so has a given id and given leader epochs. It
- * is checked and placed like a client's.
- *
- * @param leaderEpochs the first of each partition
+ * A topic that continues a topic of another cluster, and so has a predetermined ID and leader
+ * epochs. It is validated and placed like a topic that a client creates.
+ * @param leaderEpochs the initial leader epoch of each partition
  */
 public record PresetTopic(String name, Uuid id, List<Integer> leaderEpochs) {
   public PresetTopic {
@@ -50,7 +49,10 @@ public record PresetTopic(String name, Uuid id, List<Integer> leaderEpochs) {
     return withEpochs(decision.records(), result.error(), result.message());
   }
 
-  /** The records that add the partitions that the topic lacks. Fails as {@link #create} does. */
+  /**
+   * Returns the records that add the partitions that the existing topic lacks. Throws an
+   * ApiException if that is refused.
+   */
   public List<MetadataRecord> grow(ClusterImage image) {
     var growth = new CreatePartitions.Growth(name, leaderEpochs.size(), Optional.empty());
     var command = new CreatePartitions(List.of(growth), false, PartitionQuota.UNLIMITED);

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A partition on its way from some brokers to others. While it is, all of them have replicas.
- *
- * @param replicas all replicas; the wanted ones come first, in the wanted order
- * @param adding the brokers that had no replica before the first reassignment that is still under
- *     way
- * @param removing the brokers that lose their replica when it is complete
+ * The replica assignment of a partition that is being moved. During the move, both the old and the
+ * new brokers have replicas.
+ * @param replicas all replicas; the target replicas come first, in the requested order
+ * @param adding the brokers that had no replica before the first reassignment that is still in
+ * progress
+ * @param removing the brokers that lose their replica when the reassignment is complete
  */
 public record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
   public Reassignment {
@@ -35,9 +35,10 @@ public record Reassignment(List<Integer> replicas, List<Integer> adding, List<In
   }
 
   /**
-   * The way to a new target. A replica that an earlier target added and this one does not want is
-   * dropped at once, unless it is in sync: then it stays until the new ones are, so that records
-   * never have fewer copies for the sake of a change of mind. It is adding and removing then.
+   * Computes the reassignment of a partition to a new target. A replica that an earlier target
+   * added and the new one lacks is dropped at once, unless it is in sync. In that case it is both
+   * adding and removing, and stays until the new replicas are in sync, so that a changed target
+   * never reduces the number of copies.
    */
   public static Reassignment of(PartitionImage partition, List<Integer> target) {
     List<Integer> original = original(partition);
@@ -53,7 +54,10 @@ public record Reassignment(List<Integer> replicas, List<Integer> adding, List<In
     return new Reassignment(replicas, adding, removing);
   }
 
-  /** Gives a change these replicas. Those that are dropped at once leave the ISR. */
+  /**
+   * Applies this assignment to a partition change. Replicas that are dropped at once also leave the
+   * ISR.
+   */
   public PartitionChange assignedBy(PartitionChange change, PartitionImage partition) {
     return change
         .assign(replicas, adding, removing)

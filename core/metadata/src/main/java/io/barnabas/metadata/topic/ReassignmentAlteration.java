@@ -27,7 +27,10 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides one {@link AlterPartitionReassignments}. For one use. */
+/**
+ * Decides one {@link AlterPartitionReassignments} command, which starts or cancels reassignments.
+ * An instance is used only once.
+ */
 final class ReassignmentAlteration {
   private static final int MAX_CHANGES = TopicCreation.MAX_PARTITIONS_PER_REQUEST;
 
@@ -35,7 +38,7 @@ final class ReassignmentAlteration {
   private final Elections elections;
   private final List<MetadataRecord> records = new ArrayList<>();
 
-  /** Changes with each metadata record, as a request may name a partition twice. */
+  /** The image with the records so far applied, because a request may name a partition twice. */
   private ClusterImage image;
 
   private int changes;
@@ -81,9 +84,9 @@ final class ReassignmentAlteration {
   }
 
   /**
-   * The operator's word replaces the balancer's move, and the balancer does not undo it. That holds
-   * for a partition that is in place already, too. A cancellation names no replicas, so an earlier
-   * pin stays as it is.
+   * Removes the balancer's move of a partition and pins the partition, so that the balancer does
+   * not undo the operator's request, even if the partition is already in place. A cancellation
+   * names no replicas, so it leaves an earlier pin as it is.
    */
   private void keepBalancerAway(Target target) {
     TopicPartition name = target.partition();
@@ -132,7 +135,10 @@ final class ReassignmentAlteration {
     return Reassignment.of(partition, wanted).assignedBy(change, partition);
   }
 
-  /** Moves the partition back to its earlier brokers. */
+  /**
+   * Cancels a reassignment by returning the partition to its original replicas. If none of them is
+   * in sync, this needs an unclean election, and is refused unless the topic allows that.
+   */
   private static PartitionChange cancel(
       PartitionChange change, PartitionImage partition, TopicPartition name, boolean unclean) {
     if (!partition.isReassigning()) {

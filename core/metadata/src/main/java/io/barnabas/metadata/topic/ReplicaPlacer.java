@@ -11,18 +11,21 @@ import java.util.TreeMap;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
- * Says on which brokers new partitions go. Leaders go round all brokers; the replicas of one
- * partition go to as many racks as there are, and no rack has two more of them than another that
- * has space. Brokers without a rack are together in one. Each time round, followers move one broker
- * further, so that many brokers share the leaderships of a broker that fails. Brokers whose log
- * directories are all cordoned get nothing. Brokers that are fenced or stopping, or whose disk
- * hangs, lead nothing, and get replicas only where there are too few others.
+ * Chooses the brokers of new partitions. Leaders are assigned round robin. The replicas of one
+ * partition are spread over as many racks as possible, and no rack gets two more of them than
+ * another that still has a free broker. Brokers without a rack count as one rack. In each round the
+ * followers shift by one broker, so that many brokers share the leaderships of a broker that fails.
+ * <p>Brokers whose data directories are all cordoned get nothing. Brokers that are fenced, are
+ * stopping or have a hung disk lead nothing, and get replicas only if there are too few others.
  */
 public final class ReplicaPlacer {
-  /** All active brokers, one of each rack in turn, so that neighbours are in different racks. */
+  /**
+   * The active brokers that can take replicas, alternating between racks so that neighbours are in
+   * different racks.
+   */
   private final List<BrokerImage> ring;
 
-  /** The other brokers that may get replicas. */
+  /** The inactive brokers, which get replicas only if there are too few active ones. */
   private final List<BrokerImage> spare;
 
   public ReplicaPlacer(Collection<BrokerImage> brokers) {
@@ -58,7 +61,10 @@ public final class ReplicaPlacer {
     return broker.rack().orElse("");
   }
 
-  /** The place of a broker among all, or 0 if it is none of them. */
+  /**
+   * Returns a broker's index in the round-robin order of active brokers, or 0 if it is not among
+   * them.
+   */
   int placeOf(int brokerId) {
     for (int place = 0; place < ring.size(); place++) {
       if (ring.get(place).id() == brokerId) {
@@ -69,12 +75,12 @@ public final class ReplicaPlacer {
   }
 
   /**
-   * The brokers of new partitions, the preferred leader first.
-   *
-   * @param firstPlace where the leader of the first one is, taken modulo the number of brokers
-   * @param firstPartition the number of the first one
+   * Returns the brokers for each of some new partitions, with the preferred leader first.
+   * @param firstPlace the round-robin index of the first partition's leader, taken modulo the
+   * number of brokers
+   * @param firstPartition the number of the first partition
    * @throws InvalidReplicationFactorException if there are fewer brokers than replicas, or none is
-   *     active
+   * active
    */
   public List<List<Integer>> place(
       int firstPlace, int firstPartition, int partitions, int replicationFactor) {
@@ -121,7 +127,10 @@ public final class ReplicaPlacer {
     inRack.merge(rack(broker), 1, Integer::sum);
   }
 
-  /** The first on the way round from the leader whose rack has the fewest replicas. */
+  /**
+   * Returns the next follower for a partition: the first unused broker after the leader, in
+   * round-robin order, whose rack has the fewest replicas of the partition.
+   */
   private BrokerImage nextFollower(
       int leader, int round, List<Integer> chosen, Map<String, Integer> inRack) {
     int others = ring.size() - 1;

@@ -41,12 +41,18 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides one {@link CreateTopics}. For one use. */
+/** Decides one {@link CreateTopics} command. An instance is used only once. */
 final class TopicCreation {
-  /** How many partitions one request may add, so that the metadata records of one stay small. */
+  /**
+   * The maximum number of partitions that one request may add, so that its metadata records stay
+   * small.
+   */
   static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
 
-  /** More draws than an honest source of ids ever needs. */
+  /**
+   * The maximum number of attempts to get an unused topic ID. A working random source never needs
+   * this many.
+   */
   private static final int MAX_DRAWS = 100;
 
   private final ClusterImage image;
@@ -81,7 +87,10 @@ final class TopicCreation {
         command.validateOnly() ? List.of() : records, List.copyOf(results.values()));
   }
 
-  /** Only names with a dot or underscore can be taken for one another. */
+  /**
+   * Indexes the existing topic names that could collide with a new one. Only names with a dot or an
+   * underscore can collide.
+   */
   private void rememberNames() {
     if (command.topics().stream().anyMatch(topic -> Topic.hasCollisionChars(topic.name()))) {
       image.topicIds().keySet().stream()

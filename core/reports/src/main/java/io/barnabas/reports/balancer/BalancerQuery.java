@@ -7,12 +7,12 @@ import java.util.OptionalInt;
 
 /**
  * Asks for the state of the balancer, and for a page of its moves: the running ones first, then the
- * queued ones in their turn. Needs Describe on the cluster, and leaves out hidden topics' moves.
- *
+ * queued ones in the order in which they will start. Needs Describe on the cluster, and omits the
+ * moves of topics that the caller may not describe.
  * @param topic selects the moves of one topic
- * @param partition selects the move of one of its partitions
+ * @param partition selects the move of one of that topic's partitions
  * @param from how many of the selected moves are skipped
- * @param watched the partitions whose replicas the report is to show, whether they move or not
+ * @param watched the partitions whose replicas the report must show, whether they move or not
  */
 public record BalancerQuery(
     Optional<String> topic, OptionalInt partition, int from, int limit, List<Name> watched)
@@ -35,7 +35,10 @@ public record BalancerQuery(
     return new BalancerQuery(Optional.empty(), OptionalInt.empty(), from, limit, List.of());
   }
 
-  /** Without moves. */
+  /**
+   * Returns a query for the balancer's state and the replicas of the given partitions, without any
+   * moves.
+   */
   public static BalancerQuery watching(List<Name> watched) {
     return new BalancerQuery(Optional.empty(), OptionalInt.empty(), 0, 0, watched);
   }

@@ -6,13 +6,13 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * The balancer, as one node's metadata shows it.
- *
- * @param metadataVersion of two nodes, that with the higher one has the newer metadata
+ * The state of the balancer, according to one node's metadata.
+ * @param metadataVersion the version of that metadata; a higher version is newer
  * @param state empty while the cluster's {@code barnabas.version} is too low for a balancer
- * @param copies the copies that this node receives
- * @param selected the moves that the query selects, on all pages
- * @param watched without the partitions that do not exist, or that the caller may not describe
+ * @param copies the progress of the copies that this node receives
+ * @param selected the number of moves that the query selects, on all pages
+ * @param watched the watched partitions, without those that do not exist or that the caller may not
+ * describe
  */
 public record BalancerReport(
     long timeMs,
@@ -23,14 +23,15 @@ public record BalancerReport(
     List<Move> moves,
     List<Watched> watched) {
   /**
-   * What holds for the whole cluster.
-   *
+   * The cluster-wide state of the balancer.
    * @param mode the value of {@code balancer.mode}
-   * @param stall why the balancer does not do what is left to do
-   * @param waiting the work that it puts off
-   * @param filling the brokers that are new, or have had their replicas replaced
-   * @param absent the registered brokers that are fenced, and former brokers with replicas
-   * @param plannedBytes what the running and the queued moves were expected to copy
+   * @param stall why the balancer is not doing its remaining work
+   * @param waiting the work that it is postponing
+   * @param filling the brokers that are to get their share of replicas, because they are new or
+   * their replicas were replaced
+   * @param absent the registered brokers that are fenced, and former brokers that still have
+   * replicas
+   * @param plannedBytes how much the running and the queued moves were expected to copy
    */
   public record State(
       String mode,
@@ -55,11 +56,10 @@ public record BalancerReport(
   public record Reason(String cause, OptionalInt node, String text) {}
 
   /**
-   * Work that the balancer puts off.
-   *
+   * Work that the balancer is postponing, and why.
    * @param work a clause that follows "waits to"
-   * @param untilMs about when it begins, if nothing changes; empty if time alone does not end the
-   *     wait
+   * @param untilMs roughly when the work begins if nothing changes; empty if time alone does not
+   * end the wait
    */
   public record Wait(String work, Reason reason, OptionalLong untilMs) {}
 
@@ -72,27 +72,27 @@ public record BalancerReport(
   public record Maintenance(int node, int leads, List<String> examples) {}
 
   /**
-   * A broker that is away.
-   *
-   * @param replaceAtMs about when the balancer begins to replace its replicas; empty if its mode, a
-   *     hold, a maintenance or the lack of other brokers prevents that
+   * A broker that is fenced or unregistered, with the number of its replicas.
+   * @param replaceAtMs roughly when the balancer begins to replace its replicas; empty if the
+   * balancer's mode, a hold, maintenance or the lack of other brokers prevents that
    */
   public record Absence(int node, int replicas, OptionalLong replaceAtMs) {}
 
   /** A lost voter, and the controller that takes its place. */
   public record VoterReplacement(int lost, int chosen) {}
 
-  /** What one node has of the copies that are running, and how fast it gets more. */
+  /**
+   * How many bytes one node has received so far for the running moves, and its current copy rate.
+   */
   public record Copies(long copiedBytes, long bytesPerSecond) {}
 
   /**
-   * A running or queued move.
-   *
-   * @param isRequested whether an operator has asked for it
-   * @param startedMs empty while it is queued
-   * @param plannedBytes what it was expected to copy
-   * @param throttleBytesPerSecond of each broker; 0 for none
-   * @param localBytes the size of this node's replica; 0 if it has none
+   * A running or queued move of a partition's replicas.
+   * @param isRequested whether an operator has requested it
+   * @param startedMs when it started; empty while it is queued
+   * @param plannedBytes how much it was expected to copy
+   * @param throttleBytesPerSecond the rate limit of each broker; 0 for none
+   * @param localBytes the size of the reporting node's replica; 0 if it has none
    */
   public record Move(
       String topic,
@@ -107,10 +107,9 @@ public record BalancerReport(
       long localBytes) {}
 
   /**
-   * A partition that a command waits for.
-   *
-   * @param isMoving whether it has a move, running or queued, or any other reassignment
-   * @param overruledMs when an operator last cancelled its move, or reassigned it by hand
+   * The state of a partition whose move a command-line command is waiting for.
+   * @param isMoving whether it has a running or queued move, or any other reassignment
+   * @param overruledMs when an operator last cancelled its move, or reassigned it manually
    */
   public record Watched(
       String topic,

@@ -1,9 +1,9 @@
 package io.barnabas.reports.clients;
 
 /**
- * Identifies a client. Connections that agree in all of these count as one client.
- *
- * @param principal such as User:alice
- * @param host the client's address in digits
+ * Identifies a client. Connections with the same client ID, principal, host and listener count as
+ * one client.
+ * @param principal the authenticated name, such as User:alice
+ * @param host the client's IP address
  */
 public record ClientKey(String clientId, String principal, String host, String listener) {}

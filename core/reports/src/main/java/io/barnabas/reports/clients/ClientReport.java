@@ -5,15 +5,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One client, as one node has seen it.
- *
- * @param software the library's name and version, if it has sent them
+ * The activity of one client, as one node has observed it.
+ * @param software the client library's name and version, if it has sent them
  * @param localAddress the node's address and port at which the client last connected
- * @param connections 0 if all have closed
- * @param lastFetchMs a consumer that has read everything keeps fetching, but names no partition
- * @param onlyBootstrapped whether it has asked for metadata, and sent nothing that needs a leader
- *     or a coordinator
- * @param refusals the newest first
+ * @param connections the number of open connections; 0 if all have closed
+ * @param lastFetchMs the time of its last fetch. A consumer that has read everything keeps
+ * fetching, but names no partition
+ * @param onlyBootstrapped whether it has asked for metadata, but sent nothing that needs a leader
+ * or a coordinator
+ * @param refusals its refused requests, the newest first
  * @param isIncomplete whether topics or partitions are missing for lack of memory
  */
 public record ClientReport(
@@ -34,7 +34,9 @@ public record ClientReport(
     List<Throttling> throttling,
     boolean isIncomplete) {
 
-  /** The same client with only these details. */
+  /**
+   * Returns a copy of this report with other lists of produced topics, fetched topics and refusals.
+   */
   public ClientReport with(
       List<TopicTraffic> someProduced, List<TopicTraffic> someFetched, List<Refusal> someRefusals) {
     return new ClientReport(

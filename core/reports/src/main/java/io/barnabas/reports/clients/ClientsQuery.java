@@ -6,14 +6,14 @@ import java.util.Set;
 
 /**
  * Asks a node for its clients, the busiest first. A client must match each filter that is not
- * empty. The caller gets the clients of its own principal; all others need Describe on the cluster.
- *
- * @param hosts addresses in digits
+ * empty. The caller always gets the clients of its own principal; all others need Describe on the
+ * cluster.
+ * @param hosts selects clients by IP address
  * @param topics selects the clients that produced to, fetched from or were refused one of these
- *     topics, and leaves out their other topics
+ * topics, and omits their other topics
  * @param refusedOnly selects the clients that were refused or throttled
  * @param withPartitions whether to report each partition that a client fetches
- * @param limit the most clients in the report
+ * @param limit the maximum number of clients in the report
  */
 public record ClientsQuery(
     Set<String> clientIds,
@@ -26,7 +26,9 @@ public record ClientsQuery(
   private static final int MAX_CLIENT_ID_CHARACTERS = 256;
   private static final int DEFAULT_LIMIT = 1_000;
 
-  /** The beginning of a client id, which is all that a node keeps and compares. */
+  /**
+   * Returns the first 256 characters of a client ID, which are all that a node stores and compares.
+   */
   public static String keptPartOf(String clientId) {
     return clientId.substring(0, Math.min(clientId.length(), MAX_CLIENT_ID_CHARACTERS));
   }
@@ -35,7 +37,10 @@ public record ClientsQuery(
     return top(DEFAULT_LIMIT);
   }
 
-  /** The clients that move the most bytes, then those with the most requests. */
+  /**
+   * Returns a query for the busiest clients: those that transfer the most bytes, and then those
+   * with the most requests.
+   */
   public static ClientsQuery top(int limit) {
     return new ClientsQuery(Set.of(), Set.of(), Set.of(), false, false, limit);
   }

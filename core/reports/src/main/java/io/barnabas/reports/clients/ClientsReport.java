@@ -5,13 +5,12 @@ import java.util.Map;
 
 /**
  * The clients of one node. Rates cover the last 15 to 30 seconds.
- *
- * @param timeMs the node's clock, which all other times in the report are of
- * @param failedConnections the newest first. Those without a client id match any client id
- * @param advertised the address that this node advertises, by the name of the listener
+ * @param timeMs the node's current time; all other times in the report are by the same clock
+ * @param failedConnections the newest first. Those without a client ID match any client ID filter
+ * @param advertised the addresses that this node advertises, by listener name
  * @param ownOnly whether the caller may see only the clients of its own principal
- * @param omitted the matching clients that did not fit into the report
- * @param omittedFailures the same for failed connections
+ * @param omitted the number of matching clients that did not fit into the report
+ * @param omittedFailures the number of failed connections that did not fit
  */
 public record ClientsReport(
     long timeMs,
@@ -22,7 +21,10 @@ public record ClientsReport(
     int omitted,
     int omittedFailures) {
 
-  /** An address as the report has it. */
+  /**
+   * Formats a host and port as the report does: {@code host:port}, with an IPv6 address in
+   * brackets.
+   */
   public static String address(String host, int port) {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
   }

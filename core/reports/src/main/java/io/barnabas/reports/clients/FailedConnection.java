@@ -3,10 +3,9 @@ package io.barnabas.reports.clients;
 import java.util.Optional;
 
 /**
- * Connections from one host that the node closed for the same cause.
- *
+ * The connections from one host that the node closed for the same cause.
  * @param clientId empty if no request could be read
- * @param message the node's own words about the last one, as in its log
+ * @param message the node's log message about the last of these connections
  */
 public record FailedConnection(
     String host,
@@ -26,7 +25,9 @@ public record FailedConnection(
     NOT_AUTHENTICATED,
     AUTHENTICATION_FAILED,
     CONNECTION_LIMIT,
-    /** Another protocol, an unknown API or version, or a request that is too large. */
+    /**
+     * The client sent another protocol, an unknown API or version, or a request that is too large.
+     */
     INVALID_REQUEST,
     UNKNOWN
   }

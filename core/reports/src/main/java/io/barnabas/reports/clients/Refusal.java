@@ -5,15 +5,14 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * Requests of one client that got the same error for the same resource.
- *
- * @param api such as Produce
- * @param error Kafka's name, such as NOT_ENOUGH_REPLICAS
- * @param resource empty if the error is not about one, or if the caller may not describe it
- * @param partition of the last such request
- * @param offset that the last such fetch asked for
- * @param message the node's own sentence about the last such request
- * @param denial set if the ACLs on this node refused it
+ * The requests of one client that got the same error for the same resource.
+ * @param api the API's name, such as Produce
+ * @param error Kafka's name of the error, such as NOT_ENOUGH_REPLICAS
+ * @param resource empty if the error is not about a resource, or if the caller may not describe it
+ * @param partition the partition of the last such request
+ * @param offset the offset that the last such fetch asked for
+ * @param message the node's error message for the last such request
+ * @param denial present if the ACLs on this node refused the request
  */
 public record Refusal(
     String api,
@@ -27,19 +26,21 @@ public record Refusal(
     long firstMs,
     long lastMs) {
 
-  /** The sentence of a write that was refused for lack of disk space. */
+  /** The error message of a write that was refused for lack of disk space. */
   public static final String DISK_FULL = "The disk is full";
 
-  /** Begins the sentence about a record whose schema ID was checked. */
+  /** The prefix of the message about a record that failed the validation of its schema ID. */
   public static final String SCHEMA_CHECK = "Schema validation: ";
 
-  /** In place of an error's name: the records were stored, because the topic only counts such. */
+  /**
+   * The pseudo error name for records that failed schema validation but were stored, because the
+   * topic only counts invalid records.
+   */
   public static final String ONLY_COUNTED = "INVALID_RECORD_ACCEPTED";
 
   /**
-   * A topic, a group or another subject of ACLs.
-   *
-   * @param type Kafka's name, such as TOPIC
+   * A topic, a group or another resource that ACLs apply to.
+   * @param type Kafka's name of the resource type, such as TOPIC
    */
   public record Resource(String type, String name) {
     public static Resource topic(String name) {
@@ -48,23 +49,22 @@ public record Refusal(
   }
 
   /**
-   * A decision of the ACLs.
-   *
-   * @param operation Kafka's name, such as WRITE
-   * @param acl the ACL that denies the operation
+   * Why the ACLs denied a request.
+   * @param operation Kafka's name of the denied operation, such as WRITE
+   * @param acl the ACL that denies the operation, if there is one
    */
   public record Denial(String operation, Reason reason, Optional<DenyingAcl> acl) {}
 
   public enum Reason {
     DENIED_BY_ACL,
     NO_ACL_ALLOWS,
-    /** Only super users may send the requests between nodes. */
+    /** The request is one between nodes, which only super users may send. */
     NOT_A_NODE,
-    /** The caller may not describe ACLs. */
+    /** The reason for the denial is withheld, because the caller may not describe ACLs. */
     UNKNOWN
   }
 
-  /** An ACL that denies. Its resource type is that of the refusal. */
+  /** The DENY ACL that caused a refusal. Its resource type is that of the refused resource. */
   public record DenyingAcl(
       String principal, String host, String operation, String resourceName, boolean isPrefix) {}
 
@@ -72,7 +72,7 @@ public record Refusal(
     return message.filter(each -> each.startsWith(SCHEMA_CHECK)).isPresent();
   }
 
-  /** The topic, if the resource is one. */
+  /** Returns the name of the refused resource if it is a topic, and otherwise empty. */
   public Optional<String> topic() {
     return resource.filter(each -> each.equals(Resource.topic(each.name()))).map(Resource::name);
   }

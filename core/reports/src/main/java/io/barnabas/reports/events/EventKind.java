@@ -6,17 +6,17 @@ package io.barnabas.reports.events;
  * stores must be added directly before that one.
  */
 public enum EventKind {
-  /** A partition exists, and has its first leader. */
+  /** A partition was created, with its first leader. */
   PARTITION_CREATED,
-  /** A partition has another leader, or none. */
+  /** A partition got another leader, or lost its leader. */
   LEADER_CHANGED,
   /** A replica left the ISR. */
   ISR_SHRANK,
   /** A replica joined the ISR. */
   ISR_EXPANDED,
-  /** A partition has other replicas, or another order of them, or ended a reassignment. */
+  /** A partition's replicas or their order changed, or its reassignment ended. */
   REPLICAS_CHANGED,
-  /** A new replica begins outside the ISR. */
+  /** A new replica was assigned to a partition, and starts outside the ISR. */
   REPLICA_ADDED,
   /** A broker has started. */
   BROKER_REGISTERED,
@@ -31,7 +31,7 @@ public enum EventKind {
   DISK_RECOVERED,
   /** A node has become the active controller. */
   CONTROLLER_CHANGED,
-  /** The balancer holds still, although something is left to do. */
+  /** The balancer is blocked although it has work left to do. */
   BALANCER_STALLED,
   BALANCER_STALL_ENDED,
   /** An operator has paused the balancer, or has cancelled its moves. */
@@ -39,13 +39,15 @@ public enum EventKind {
   BALANCER_RESUMED,
   MAINTENANCE_BEGAN,
   MAINTENANCE_ENDED,
-  /** A controller is chosen to take the place of a lost voter. */
+  /** A controller was chosen to replace a lost voter. */
   VOTER_REPLACEMENT_BEGAN,
-  /** The lost voter is replaced, or has come back. */
+  /**
+   * The replacement of a lost voter has ended, because it is complete or the voter has returned.
+   */
   VOTER_REPLACEMENT_ENDED,
   /** A group has begun to rebalance. */
   GROUP_REBALANCING,
-  /** A group has a new generation or epoch. */
+  /** A group has finished rebalancing, and has a new generation or epoch. */
   GROUP_STABILIZED,
   /** A member was removed or replaced without a rebalance. */
   GROUP_MEMBER_CHANGED,

@@ -9,15 +9,15 @@ import java.util.Set;
 /**
  * Asks any broker for the events of partitions and nodes that pass all filters. The caller sees the
  * events of a topic with Describe on it, and those of nodes with Describe on the cluster.
- *
  * @param kinds empty for all kinds
  * @param node selects the events that changed this node or its replicas, or that it caused
- * @param sinceMs the earliest time, included
- * @param untilMs the latest time, excluded
- * @param after a cursor: asks for the oldest events after it. Without one, the newest are asked for
- * @param currentOnly selects only the events that explain the present state: a partition's latest
- *     leader, each replica's absence from the ISR, and a node's latest change of each sort
- * @param limit the most events in the report, from 1 to {@link #MAX_LIMIT}
+ * @param sinceMs the earliest time, inclusive
+ * @param untilMs the latest time, exclusive
+ * @param after a cursor, which selects the oldest events after it. Without a cursor, the newest
+ * events are selected
+ * @param currentOnly selects only the events that explain the current state: a partition's latest
+ * leader, each replica's absence from the ISR, and a node's latest change of each kind
+ * @param limit the maximum number of events in the report, from 1 to {@link #MAX_LIMIT}
  */
 public record EventsQuery(
     Set<EventKind> kinds,
@@ -32,7 +32,7 @@ public record EventsQuery(
     implements Query<EventsReport> {
   public static final int MAX_LIMIT = 2_000;
 
-  /** The newest events of all partitions and nodes. */
+  /** Returns an unfiltered query for the newest events of all partitions and nodes. */
   public static EventsQuery latest(int limit) {
     return new EventsQuery(
         Set.of(),
@@ -51,7 +51,10 @@ public record EventsQuery(
         some, topic, partition, node, sinceMs, untilMs, after, currentOnly, limit);
   }
 
-  /** Of one partition of a topic, or of all. */
+  /**
+   * Returns a copy of this query that selects the events of one topic, and of only one partition if
+   * a number is given.
+   */
   public EventsQuery ofTopic(String name, OptionalInt number) {
     return new EventsQuery(
         kinds, Optional.of(name), number, node, sinceMs, untilMs, after, currentOnly, limit);
@@ -66,7 +69,10 @@ public record EventsQuery(
     return new EventsQuery(kinds, topic, partition, node, since, until, after, currentOnly, limit);
   }
 
-  /** Continues at a report's cursor; 0 is before all events. */
+  /**
+   * Returns a copy of this query that selects the events after a previous report's cursor. A cursor
+   * of 0 is before all events.
+   */
   public EventsQuery following(long cursor) {
     return new EventsQuery(
         kinds,

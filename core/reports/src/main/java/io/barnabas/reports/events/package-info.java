@@ -1,7 +1,7 @@
 /**
- * The history of a cluster as its readers get it. An {@link io.barnabas.reports.events.Event} is
- * one change with its time and cause, and an {@link io.barnabas.reports.events.EventsQuery} asks
- * any broker for those of partitions and nodes.
+ * Owns the cluster's event history in the form in which it is reported. An {@link
+ * io.barnabas.reports.events.Event} is one change with its time and cause, and an {@link
+ * io.barnabas.reports.events.EventsQuery} asks any broker for the events of partitions and nodes.
  */
 @NullMarked
 package io.barnabas.reports.events;

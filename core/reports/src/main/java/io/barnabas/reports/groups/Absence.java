@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The time since a group's last member left. Scheduled jobs and consumers that scale to zero are
- * absent most of the time, so an absence is judged by the earlier ones in the group's history.
- *
+ * The period since a group's last member left. Scheduled jobs and consumers that scale to zero have
+ * no members most of the time, so an absence is compared with the earlier ones in the group's
+ * history.
  * @param departure the event that left the group empty
- * @param longestEarlierMs the longest absence that has ended; empty if the history has none
+ * @param longestEarlierMs the length of the longest earlier absence; empty if the history has none
  * @param mayBeNewJob whether the history has only short runs, and too few to show their schedule
  */
 public record Absence(GroupEvent departure, OptionalLong longestEarlierMs, boolean mayBeNewJob) {
@@ -21,8 +21,8 @@ public record Absence(GroupEvent departure, OptionalLong longestEarlierMs, boole
   private static final int FIRST_EPOCH = 2;
 
   /**
-   * The absence of a group without members. Empty if its history has no member.
-   *
+   * Derives the current absence of a group that has no members from its events. Empty if its
+   * history shows no change of membership.
    * @param events oldest first
    */
   public static Optional<Absence> of(List<GroupEvent> events) {
@@ -61,7 +61,11 @@ public record Absence(GroupEvent departure, OptionalLong longestEarlierMs, boole
     return departure.isSlowPoll() || departure.cause().isTimeout();
   }
 
-  /** Whether the members should be back by now. */
+  /**
+   * Returns whether the group has been without members for suspiciously long: twice its longest
+   * earlier absence and, unless the last member failed, at least an hour, or longer for what may be
+   * a new job. After a member exceeded max.poll.interval.ms, it is always true.
+   */
   public boolean isOverdue(long nowMs) {
     long usualMs = mayBeNewJob ? Patience.NEW_JOB_ABSENCE_MS : Patience.ABSENCE_MS;
     long leastMs = followsFailure() ? 0 : usualMs;

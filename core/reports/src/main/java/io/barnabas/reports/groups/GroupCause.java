@@ -18,9 +18,11 @@ public enum GroupCause {
   SYNC_TIMEOUT,
   /** A member did not revoke its partitions or tasks within its rebalance timeout. */
   REVOKE_TIMEOUT,
-  /** The group's topics, their partitions or the racks of these changed. */
+  /** The group's topics, their partitions or the racks of those partitions changed. */
   TOPICS_CHANGED,
-  /** More partitions of a share group have their state, and can be assigned. */
+  /**
+   * The state of more partitions of a share group was initialized, so that they can be assigned.
+   */
   PARTITIONS_INITIALIZED,
   /** The number of standby replicas of a streams group changed. */
   STANDBYS_CHANGED,
@@ -28,13 +30,18 @@ public enum GroupCause {
   TOPOLOGY_CHANGED,
   /** The last member of the consumer protocol left a group that has classic members. */
   PROTOCOL_CHANGED,
-  /** Every member has its assignment. */
+  /** A rebalance completed: every member has its assignment. */
   REBALANCE_COMPLETED,
-  /** An admin client committed offsets, or another client that is no member moved them back. */
+  /**
+   * An admin client committed offsets, or another client outside the group moved them backwards.
+   */
   OFFSETS_RESET,
   /** A client set start offsets of a share group. The earlier offsets are not known. */
   START_OFFSETS_RESET,
-  /** A client that is no member moved offsets forward. It has read those records or skips them. */
+  /**
+   * A client outside the group moved offsets forward. It has either read those records or skipped
+   * them.
+   */
   NON_MEMBER_COMMITTED,
   OFFSETS_DELETED,
   OFFSETS_EXPIRED,

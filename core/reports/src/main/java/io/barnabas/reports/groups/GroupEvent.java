@@ -14,15 +14,16 @@ import java.util.stream.Stream;
 
 /**
  * One change of a group, with its cause.
- *
  * @param sequence grows with each event in the group's partition of {@code __consumer_offsets}
  * @param timeMs by the coordinator's clock
  * @param generation the group's generation or epoch after the change; -1 for a change of offsets
- * @param member that caused the change. At the end of a rebalance, the one that it last waited for
- * @param clientReason the client's own words (KIP-800)
- * @param durationMs how long a rebalance took, or the timeout or retention that ran out
- * @param count the members at the end of a rebalance, or the partitions whose offsets changed
- * @param offsets the first few of these partitions
+ * @param member the member that caused the change. At the end of a rebalance, the member that it
+ * waited for last
+ * @param clientReason the reason that the client gave (KIP-800)
+ * @param durationMs how long a rebalance took, or the timeout or retention that expired
+ * @param count the number of members at the end of a rebalance, or of partitions whose offsets
+ * changed
+ * @param offsets the changes of the first few of those partitions
  */
 public record GroupEvent(
     long sequence,
@@ -76,7 +77,10 @@ public record GroupEvent(
     return kind == Kind.REBALANCE_STARTED || kind == Kind.EPOCH_BUMPED;
   }
 
-  /** Whether the event is a change of the members or their topics, and not the end of one. */
+  /**
+   * Returns whether the event is a change of the group's members or subscribed topics, rather than
+   * the end of a rebalance or a change of offsets.
+   */
   public boolean isTrigger() {
     return kind != Kind.STABILIZED && kind != Kind.OFFSETS_CHANGED;
   }
@@ -94,7 +98,10 @@ public record GroupEvent(
     return newestFirst.filter(GroupEvent::isTrigger).findFirst();
   }
 
-  /** When partitions last got new owners; 0 if no event says so. */
+  /**
+   * Returns the time of the group's newest event other than a change of offsets, which is when its
+   * partitions last got new owners; 0 if there is no such event.
+   */
   public static long membersChangedMs(Stream<GroupEvent> newestFirst) {
     return newestFirst
         .filter(event -> event.kind != Kind.OFFSETS_CHANGED)
@@ -104,22 +111,22 @@ public record GroupEvent(
   }
 
   /**
-   * Whether the last commit of a group without members may be that of a consumer that assigns its
-   * own partitions.
+   * Returns whether the last commit of a group without members may come from a consumer that
+   * assigns its own partitions, and so never joins the group.
    */
   public static boolean isByOutsider(long commitMs, Optional<GroupEvent> newest) {
     return commitMs > newest.map(GroupEvent::timeMs).orElse(0L)
         || newest.filter(event -> event.cause == GroupCause.NON_MEMBER_COMMITTED).isPresent();
   }
 
-  /** The event without the names of topics that a caller may not see. */
+  /** Returns a copy of this event without the offsets of topics that the caller may not see. */
   public GroupEvent showing(Predicate<String> isVisibleTopic) {
     List<Offset> shown = offsets.stream().filter(it -> isVisibleTopic.test(it.topic())).toList();
     return new GroupEvent(
         sequence, timeMs, kind, cause, generation, member, clientReason, durationMs, count, shown);
   }
 
-  /** The event in one line, with the words of Kafka's log. */
+  /** Returns the event as one log line, in the wording of Kafka's log. */
   public String message(String group) {
     return switch (kind) {
       case REBALANCE_STARTED ->
@@ -143,7 +150,7 @@ public record GroupEvent(
     };
   }
 
-  /** The cause in words, with those of the client. */
+  /** Returns the event's cause as text, followed by the client's own reason if it gave one. */
   public String reason(String group) {
     return causeText(group) + clientReason.map(own -> "; client reason: " + own).orElse("");
   }
@@ -205,7 +212,9 @@ public record GroupEvent(
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 
-  /** The event in the form that all events of a cluster share. */
+  /**
+   * Converts this group event to the general {@link Event} form that partitions and nodes use too.
+   */
   public Event asEvent(String group) {
     Map<String, String> details = new TreeMap<>();
     if (generation >= 0) {

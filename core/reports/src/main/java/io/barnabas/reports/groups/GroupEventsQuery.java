@@ -7,11 +7,11 @@ import java.util.OptionalLong;
 
 /**
  * Asks a node for the events of the groups that it coordinates, and that the caller may describe.
- *
- * @param sinceMs the earliest time, included
- * @param untilMs the latest time, excluded
- * @param after a cursor: asks for the oldest events after it. Without one, the newest are asked for
- * @param limit the most events in the report, up to {@link #MAX_LIMIT}
+ * @param sinceMs the earliest time, inclusive
+ * @param untilMs the latest time, exclusive
+ * @param after a cursor, which selects the oldest events after it. Without a cursor, the newest
+ * events are selected
+ * @param limit the maximum number of events in the report, up to {@link #MAX_LIMIT}
  */
 public record GroupEventsQuery(
     Optional<String> group,
@@ -26,7 +26,10 @@ public record GroupEventsQuery(
     return new GroupEventsQuery(group, since, until, after, limit);
   }
 
-  /** Continues at the cursors of all nodes' reports, merged by their maximum. */
+  /**
+   * Returns a copy of this query that selects the events after a cursor. The cursor merges those of
+   * all nodes' previous reports, with the maximum for each partition.
+   */
   public GroupEventsQuery following(Map<Integer, Long> cursor) {
     return new GroupEventsQuery(group, sinceMs, untilMs, Optional.of(Map.copyOf(cursor)), limit);
   }

@@ -7,17 +7,17 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * What a coordinator knows of a group beyond Kafka's own responses. Topics that the caller may not
- * describe are left out.
- *
- * @param timeMs the coordinator's clock, which all other times are of
- * @param generation or epoch; empty if the group does not exist
- * @param topics those that the members subscribe to, and that exist
- * @param missingTopics those that do not exist
- * @param samples oldest first; none if the caller may not describe all topics of the group
- * @param events oldest first. A group that has expired still has the event of that
- * @param omitted the members, topics and commits that did not fit into the report
- * @param sampledSinceMs the time of the oldest sample, also if none is reported
+ * What a coordinator knows about a group beyond Kafka's own responses. Topics that the caller may
+ * not describe are omitted.
+ * @param timeMs the coordinator's current time; all other times are by the same clock
+ * @param generation the group's generation or epoch; empty if the group does not exist
+ * @param topics the existing topics that the members subscribe to
+ * @param missingTopics the subscribed topics that do not exist
+ * @param samples the lag samples, oldest first; none if the caller may not describe all topics of
+ * the group
+ * @param events oldest first. A group that has expired still has the event of its expiry
+ * @param omitted the number of members, topics and commits that did not fit into the report
+ * @param sampledSinceMs the time of the oldest sample, even if no sample is reported
  */
 public record GroupReport(
     long timeMs,
@@ -30,34 +30,42 @@ public record GroupReport(
     List<GroupEvent> events,
     int omitted,
     OptionalLong sampledSinceMs) {
-  /** What a rebalance waits for from a member. */
+  /** The action that a rebalance is waiting for a member to perform. */
   public enum Awaited {
     REJOIN,
     /** The leader of a classic group has to send the assignment. */
     ASSIGNMENT,
-    /** The member has to give up partitions or tasks. */
+    /** The member has to revoke partitions or tasks. */
     REVOCATION,
     UNKNOWN
   }
 
   /**
-   * A member.
-   *
+   * A member of the group, with what a rebalance is waiting for it to do.
    * @param lastHeartbeatMs when its session was last renewed. A new coordinator renews all sessions
    */
   public record Member(String id, OptionalLong lastHeartbeatMs, Optional<Awaited> awaited) {}
 
-  /** Whether a consumer that commits nothing in a partition is still within its habits. */
+  /**
+   * The coordinator's assessment of a partition whose committed offset is not advancing, based on
+   * the consumer's earlier behaviour.
+   */
   public enum Course {
-    /** Its earlier commits were as rare as this. */
+    /** The pause in commits is normal, because the consumer's earlier commits were just as rare. */
     EXPECTED,
-    /** It has outlasted its max.poll.interval.ms, so it polls. */
+    /**
+     * The consumer has stayed in the group for longer than its max.poll.interval.ms without a
+     * commit, so it must be polling.
+     */
     POLLING,
-    /** The coordinator cannot tell a rare commit from a consumer that hangs. */
+    /** The coordinator cannot tell whether the consumer commits rarely or hangs. */
     UNPROVEN,
-    /** It used to commit sooner, and records keep coming. */
+    /** A commit is overdue: the consumer used to commit sooner, and records keep arriving. */
     OVERDUE,
-    /** Several members have come and gone without passing the offset. See {@link Restarts}. */
+    /**
+     * Several members have joined and left without getting past the committed offset; see {@link
+     * Restarts}.
+     */
     RESTARTING,
     /** The group has no members, and retention will soon delete unread records. */
     EXPIRING,
@@ -65,16 +73,16 @@ public record GroupReport(
   }
 
   /**
-   * A partition with lag, as the samples saw it.
-   *
-   * @param offset the committed one; -1 if members subscribe to the partition without one
-   * @param sinceMs the first sample that saw this offset behind the high watermark
+   * The backlog of a group in one partition with lag, according to the coordinator's samples.
+   * @param offset the committed offset; -1 if members subscribe to the partition without one
+   * @param sinceMs the time of the first sample in which this offset was behind the high watermark
    * @param end the high watermark
-   * @param producedPerSecond 0 after the first sample, as is the other rate
+   * @param producedPerSecond 0 after the first sample, as is the consumption rate
    * @param earlierEnd the high watermark one sample earlier
-   * @param trails whether the last commits have left records that the group could have read a
-   *     sample before them
-   * @param course empty from an older release, which also reports neither of the two before
+   * @param trails whether the last commits stayed behind records that were already readable one
+   * sample before them
+   * @param course the assessment of the missing commits; empty from an older release, which also
+   * omits the two previous components
    */
   public record Backlog(
       long offset,
@@ -85,12 +93,15 @@ public record GroupReport(
       OptionalLong earlierEnd,
       boolean trails,
       Optional<Course> course) {
-    /** Whether the coordinator knows that the consumer is alive, in spite of the wait. */
+    /**
+     * Returns whether the coordinator knows that the consumer is alive, although its committed
+     * offset has not advanced.
+     */
     public boolean isAlive() {
       return is(Course.EXPECTED) || is(Course.POLLING);
     }
 
-    /** Whether the group should have moved the offset by now, and has not. */
+    /** Returns whether the group should have advanced its committed offset by now, and has not. */
     public boolean isStuck() {
       return is(Course.OVERDUE) || is(Course.RESTARTING);
     }
@@ -113,10 +124,9 @@ public record GroupReport(
   }
 
   /**
-   * The commits for a partition.
-   *
-   * @param timeMs of the committed offset, if there is one
-   * @param backlog if the offset was behind the high watermark at the last sample
+   * The state of a group's commits for one partition.
+   * @param timeMs when the current offset was committed, if there is one
+   * @param backlog present if the offset was behind the high watermark at the last sample
    * @param pendingSinceMs when a transaction that is still open committed an offset
    */
   public record Commit(

@@ -10,14 +10,13 @@ import java.util.OptionalLong;
  * @param omitted the matching groups that did not fit into the report
  */
 public record GroupsReport(List<Summary> groups, int omitted) {
-  /** The rebalances of this time count as recent. */
+  /** The time window in which a group's rebalances count as recent. */
   public static final long RECENT_MS = 600_000;
 
   /**
-   * A group.
-   *
-   * @param topics the first few by name
-   * @param sampledLag as of the last {@link LagSample}; 0 if there is none
+   * The summary of one group in a list of groups.
+   * @param topics the first few of its topics, by name
+   * @param sampledLag its lag at the last {@link LagSample}; 0 if there is none
    */
   public record Summary(
       String group,

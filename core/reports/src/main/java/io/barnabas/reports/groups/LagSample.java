@@ -7,7 +7,7 @@ package io.barnabas.reports.groups;
  * @param committed the sum of the committed offsets
  */
 public record LagSample(long timeMs, long lag, long committed, int partitions) {
-  /** Whether nothing was produced or committed between the two. */
+  /** Returns whether nothing was produced or committed between this sample and the other. */
   public boolean isLike(LagSample other) {
     return lag == other.lag && committed == other.committed && partitions == other.partitions;
   }

@@ -7,11 +7,10 @@ import java.util.stream.IntStream;
 
 /**
  * How a group's lag has developed in the last minutes.
- *
- * @param producedPerSecond offsets, in the partitions with a committed offset
- * @param consumedPerSecond committed offsets
- * @param overMs the time that the rates cover
- * @param catchUpMs how long the group needs to reach the end at these rates, if it ever does
+ * @param producedPerSecond the rate of new offsets in the partitions with a committed offset
+ * @param consumedPerSecond the rate at which the committed offsets advance
+ * @param overMs the period that the rates cover
+ * @param catchUpMs how long the group needs to reach the end at these rates; empty if it never does
  */
 public record LagTrend(
     Direction direction,
@@ -21,21 +20,30 @@ public record LagTrend(
     OptionalLong catchUpMs) {
   private static final long WINDOW_MS = 300_000;
 
-  /** Lag rises between two commits. Clients commit every 5 s by default. */
+  /**
+   * The assumed interval between commits. Lag rises between two commits, so growth within this time
+   * is noise. Clients commit every 5 s by default.
+   */
   private static final long COMMIT_INTERVAL_MS = 6_000;
 
-  /** A smaller difference between the two rates is noise. */
+  /**
+   * The fraction of the production rate by which the consumption rate must differ to count as a
+   * trend rather than noise.
+   */
   private static final double MIN_DIFFERENCE = 0.1;
 
   public enum Direction {
     GROWING,
     SHRINKING,
     STEADY,
-    /** The lag has risen only once so far. */
+    /** The direction of the lag is not known yet, because it has risen only once so far. */
     UNKNOWN
   }
 
-  /** The trend of samples, oldest first; empty if there are too few. */
+  /**
+   * Computes the trend of a group's lag from its samples, given oldest first; empty if there are
+   * too few usable samples.
+   */
   public static Optional<LagTrend> of(List<LagSample> samples) {
     int count = samples.size();
     if (count < 2 || !follows(samples.get(count - 2), samples.getLast())) {
@@ -61,7 +69,10 @@ public record LagTrend(
             .orElse(trend));
   }
 
-  /** The sample before the last two commits, if both have lowered the lag, as after a burst. */
+  /**
+   * Returns the sample before the last two commits if both have lowered the lag, as happens after a
+   * burst; otherwise empty.
+   */
   private static Optional<LagSample> peak(List<LagSample> samples) {
     List<LagSample> commits =
         IntStream.range(1, samples.size())
@@ -78,7 +89,8 @@ public record LagTrend(
   }
 
   /**
-   * Rates mean nothing across a reset, a first commit for a partition, or a change of the clock.
+   * Returns whether rates can be computed between two consecutive samples. They cannot across an
+   * offset reset, a first commit for a partition, or a clock that went back.
    */
   private static boolean follows(LagSample before, LagSample after) {
     return before.partitions() == after.partitions()

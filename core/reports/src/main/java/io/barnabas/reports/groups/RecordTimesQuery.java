@@ -6,17 +6,17 @@ import java.util.Map;
 /**
  * Asks a node for the timestamps of the first records at or after some offsets, in the partitions
  * that it leads. Needs Describe on the topics, as ListOffsets does.
- *
- * @param offsets by topic and partition; at most {@link #MAX_PARTITIONS} are looked at
+ * @param offsets the offsets by topic and partition; at most {@link #MAX_PARTITIONS} partitions are
+ * read
  */
 public record RecordTimesQuery(Map<String, Map<Integer, Long>> offsets)
     implements Query<RecordTimesQuery.Report> {
   public static final int MAX_PARTITIONS = 500;
 
   /**
-   * The timestamps that were found. A record counts with the newest timestamp of its batch.
-   *
-   * @param timeMs the leader's clock
+   * The timestamps of the requested records, by topic and partition. Each is the newest timestamp
+   * of the record's batch.
+   * @param timeMs the leader's current time
    */
   public record Report(long timeMs, Map<String, Map<Integer, Long>> timestampsMs) {}
 }

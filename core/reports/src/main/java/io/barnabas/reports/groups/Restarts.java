@@ -7,17 +7,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The last {@link #COUNT} members that joined a group and are gone again. If an offset had records
- * waiting during all of their lives, the group's consumers cannot get past it. A rolling restart
- * does not count, because the members that leave in it have joined long before.
- *
+ * The join times of the last {@link #COUNT} members that joined a group and have left it again. If
+ * records were waiting at one offset throughout their memberships, the group's consumers cannot get
+ * past that offset. A rolling restart does not count, because the members that leave in it joined
+ * long before.
  * @param firstMs when the earliest of these members joined
  * @param lastMs when the latest of them joined
  */
 public record Restarts(long firstMs, long lastMs) {
   public static final int COUNT = Patience.MIN_FAILURES;
 
-  /** Empty if the history has fewer such members. */
+  /**
+   * Finds in a group's events the last {@link #COUNT} members that joined and left again; empty if
+   * there are fewer.
+   */
   public static Optional<Restarts> of(Stream<GroupEvent> newestFirst) {
     Set<MemberName> gone = new HashSet<>();
     long lastMs = 0;

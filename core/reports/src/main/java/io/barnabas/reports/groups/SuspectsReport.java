@@ -7,48 +7,53 @@ import java.util.Set;
 
 /**
  * The groups of one node that may have a problem, the worst first.
- *
- * @param omitted those that did not fit into the report
- * @param hidden those that the caller may not describe. Counted only for a caller with Describe on
- *     the cluster
- * @param leaderless the partitions of {@code __consumer_offsets} without a leader
+ * @param omitted the number of such groups that did not fit into the report
+ * @param hidden the number of such groups that the caller may not describe. Counted only for a
+ * caller with Describe on the cluster
+ * @param leaderless the number of partitions of {@code __consumer_offsets} without a leader
  */
 public record SuspectsReport(
     long timeMs, List<Suspect> suspects, int omitted, int hidden, int leaderless) {
 
   /** Why a group is suspected, the strongest sign first. */
   public enum Sign {
-    /** An offset {@linkplain GroupReport.Backlog#isStuck is stuck}. */
+    /**
+     * A committed offset of the group {@linkplain GroupReport.Backlog#isStuck should have advanced
+     * by now}, and has not.
+     */
     OVERDUE,
     /** The lag grows, although the group commits. */
     FALLS_BEHIND,
     /** A rebalance, or a transaction with offsets of the group, takes long. */
     WAITS,
     MISSING_TOPIC,
-    /** The members are overdue and the lag grows, the last one hung, or retention is near. */
+    /**
+     * The group has no members, and either they are overdue while the lag grows, the last member
+     * hung, or retention will soon delete unread records.
+     */
     ABANDONED,
     /** Members have left or rejoined several times. */
     REBALANCES,
     /** Records have waited long for a commit. */
     UNCOMMITTED,
-    /** The coordinator has too few samples, as after a failover. */
+    /** The coordinator has too few lag samples to assess the group, as after a failover. */
     UNSAMPLED,
-    /** In place of signs that may concern a topic that the caller may not describe. */
+    /** Replaces signs that may concern a topic that the caller may not describe. */
     HIDDEN,
-    /** Nothing reads for the group, and its lag does not grow. */
+    /** No consumer reads for the group, and its lag does not grow. */
     UNUSED,
     UNKNOWN
   }
 
   /**
-   * A group.
-   *
-   * @param signs the strongest first, and at least one
-   * @param sampledLag as of the last {@link LagSample}; 0 if there is none
-   * @param clients the client ids of the first members
-   * @param marks by topic and partition. Members that have fetched up to these offsets keep up, in
-   *     spite of {@link Sign#UNCOMMITTED}. Empty if fetches cannot show that
-   * @param isAlive whether {@link GroupReport.Backlog#isAlive} holds in all these partitions
+   * A group that may have a problem.
+   * @param signs why it is suspected, the strongest sign first; never empty
+   * @param sampledLag its lag at the last {@link LagSample}; 0 if there is none
+   * @param clients the client IDs of its first members
+   * @param marks offsets by topic and partition. Members that have fetched up to these offsets are
+   * keeping up, in spite of {@link Sign#UNCOMMITTED}. Empty if fetches cannot show that
+   * @param isAlive whether the consumers of all those partitions are {@linkplain
+   * GroupReport.Backlog#isAlive known to be alive}
    */
   public record Suspect(
       String group,
@@ -62,7 +67,10 @@ public record SuspectsReport(
             .thenComparingLong(each -> -each.sampledLag())
             .thenComparing(Suspect::group);
 
-    /** The same for a caller that may not describe all topics of the group. */
+    /**
+     * Returns a copy without any information about topics, for a caller that may not describe all
+     * topics of the group.
+     */
     public Suspect hidingTopics() {
       Sign sign = signs.getFirst() == Sign.UNUSED ? Sign.UNUSED : Sign.HIDDEN;
       return new Suspect(group, List.of(sign), 0, clients, Map.of(), false);

@@ -1,6 +1,9 @@
 package io.barnabas.reports.json;
 
-/** A text is not the JSON of the expected record. The message is one sentence for its sender. */
+/**
+ * Thrown if a text is not valid JSON for the expected record. The message is one sentence for the
+ * text's sender.
+ */
 public final class InvalidJsonException extends RuntimeException {
   InvalidJsonException(String sentence) {
     super(sentence);

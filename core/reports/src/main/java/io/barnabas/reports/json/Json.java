@@ -38,17 +38,22 @@ import org.jspecify.annotations.Nullable;
  * partitions are their text; an inline partition has the keys {@code topic} and {@code partition}.
  */
 public final class Json {
-  /** The component's key is absent, not null, if the optional is empty. */
+  /**
+   * Omits a record component's key from the JSON if its optional is empty, instead of writing null.
+   */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
   public @interface OmitEmpty {}
 
-  /** The component's own keys take its place. An empty optional has none. */
+  /**
+   * Writes a record component's own keys directly into the enclosing JSON object. An empty optional
+   * writes no keys.
+   */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
   public @interface Inline {}
 
-  /** The component is not written. */
+  /** Excludes a record component from the JSON that is written. */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
   public @interface Ignore {}
@@ -56,7 +61,7 @@ public final class Json {
   /** Valid JSON on one line, which is written as it is. */
   public record Raw(String text) {}
 
-  /** The longest text that is read. */
+  /** The maximum size of a JSON text that is read. */
   public static final int MAX_BYTES = 8 << 20;
 
   private record Property(String key, Method accessor, boolean isInline, boolean omitsEmpty) {}
@@ -87,9 +92,9 @@ public final class Json {
   }
 
   /**
-   * The JSON of a value.
-   *
-   * @throws IllegalArgumentException if the value has a part of another type, or an infinite number
+   * Serializes a value as JSON on one line.
+   * @throws IllegalArgumentException if the value contains an unsupported type, or a number that is
+   * not finite
    */
   public static String of(@Nullable Object value) {
     StringWriter text = new StringWriter();
@@ -101,12 +106,12 @@ public final class Json {
     return text.toString();
   }
 
-  /** As {@link #of}, in UTF-8. */
+  /** Serializes a value as JSON on one line, encoded in UTF-8. */
   public static byte[] bytesOf(@Nullable Object value) {
     return of(value).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** As many of the first values as fit into a JSON array of this size. */
+  /** Returns the longest prefix of the values whose JSON array takes at most {@code maxBytes}. */
   public static <T> List<T> fitting(Iterable<T> values, int maxBytes) {
     List<T> taken = new ArrayList<>();
     long bytes = 1;
@@ -135,7 +140,7 @@ public final class Json {
     return JsonReader.read(json, type);
   }
 
-  /** See {@link #read(byte[], Class)}. */
+  /** Parses a record from a JSON string, by the rules of {@link #read(byte[], Class)}. */
   public static <T> T read(String json, Class<T> type) {
     return read(json.getBytes(StandardCharsets.UTF_8), type);
   }

@@ -36,13 +36,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Builds one value from JSON, without a tree in between. See {@link Json#read(byte[], Class)}. */
+/**
+ * Parses JSON directly into a Java value, without building a tree first. See {@link
+ * Json#read(byte[], Class)}.
+ */
 final class JsonReader {
   private static final int MAX_DEPTH = 32;
   private static final int MAX_NUMBER_LENGTH = 64;
   private static final int MAX_PATH_LENGTH = 200;
 
-  /** Keeps neither keys nor buffers of one text for the next. */
+  /**
+   * The parser factory. It is configured to retain neither keys nor buffers of one text for the
+   * next.
+   */
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
@@ -55,7 +61,7 @@ final class JsonReader {
                   .build())
           .build();
 
-  /** The values of the types whose keys may be missing or null. */
+  /** The value to use for each type whose JSON key may be missing or null. */
   private static final Map<Class<?>, Object> EMPTY =
       Map.of(
           Optional.class, Optional.empty(),
@@ -163,7 +169,10 @@ final class JsonReader {
     return new Json.Raw(text.toString());
   }
 
-  /** The value of the current token's text, which may be a map's key. */
+  /**
+   * Converts the text of the current token, which may be a map's key, to a string, number, ID,
+   * partition or enum constant.
+   */
   private Object scalar(Class<?> type) throws IOException {
     String text = in.getText();
     try {
@@ -258,7 +267,7 @@ final class JsonReader {
     try {
       return shape.constructor().newInstance(values);
     } catch (InvocationTargetException e) {
-      // A record that checks its components refuses in its own words.
+      // A record that validates its components supplies its own error message.
       throw switch (e.getCause()) {
         case IllegalArgumentException refusal ->
             new InvalidJsonException(String.valueOf(refusal.getMessage()), refusal);

@@ -5,19 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks for a page of the copying and sealed partitions that a node leads. Needs Describe on the
- * cluster, and leaves out hidden topics.
- *
+ * Asks for a page of the read-only mirrored partitions that a node leads. Needs Describe on the
+ * cluster, and omits topics that the caller may not describe.
  * @param isWorstFirst orders by errors, open transactions and lag, instead of by name
- * @param from how many are skipped
+ * @param from how many partitions are skipped
  */
 public record MirrorPartitionsQuery(
     Optional<String> mirror, Optional<String> topic, boolean isWorstFirst, int from, int limit)
     implements Query<MirrorPartitionsQuery.Page> {
   /**
-   * The page may be shorter than the limit.
-   *
-   * @param total in all pages
+   * One page of mirrored partitions. It may be shorter than the query's limit.
+   * @param total the number of partitions on all pages
    */
   public record Page(List<MirrorPartition> partitions, int total) {
     public Page {

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Mirrors as a node knows them. All but {@link Led} comes from the metadata, so every node has it.
- *
+ * The mirrors and their topics, as one node knows them. Everything except {@link Led} comes from
+ * the metadata, so any node can report it.
  * @param hasMore whether there is another page of topics
  */
 public record MirrorsReport(
@@ -16,8 +16,8 @@ public record MirrorsReport(
   }
 
   /**
-   * A mirror without its client settings.
-   *
+   * The definition and status of a mirror, without its client settings, which may contain
+   * credentials.
    * @param sourceClusterId empty until the source was first reached
    * @param bytesPerSecond the rate limit of each node; 0 for none
    */
@@ -36,17 +36,21 @@ public record MirrorsReport(
   }
 
   /**
-   * Something that does not follow the source.
-   *
-   * @param subject the name of the topic, group or the like; empty if it is about all of them
+   * A message for the operator about something that the mirror does not keep in sync with the
+   * source.
+   * @param subject the name of the topic, group or other item; empty if the note is about all items
+   * of its kind
    */
   public record Note(Kind kind, String subject, String sentence) {}
 
-  /** What a note is about. From TOPIC on, it names something that is left out. */
+  /**
+   * The subject area of a mirror's note. TOPIC and the kinds after it name something that is not
+   * copied.
+   */
   public enum Kind {
-    /** The source cannot be used at all. */
+    /** The note says why the source cluster cannot be used at all. */
     SOURCE,
-    /** What the promotion of a topic waits for. */
+    /** The note says what the promotion of a topic is waiting for. */
     PROMOTION,
     /** The source has records that were written after a topic's promotion. */
     LATE_WRITE,
@@ -59,7 +63,9 @@ public record MirrorsReport(
     UNKNOWN
   }
 
-  /** Only a promoted topic is writable. */
+  /**
+   * The stage of a mirrored topic between copying and promotion. Only a promoted topic is writable.
+   */
   public enum Phase {
     COPYING,
     SEALED,
@@ -75,10 +81,10 @@ public record MirrorsReport(
   }
 
   /**
-   * A topic that a mirror has created.
-   *
-   * @param stopped the first {@link #MAX_STOPPED} of the stopped partitions
-   * @param endOffsets of each partition when the topic became writable; none before
+   * The state of a topic that a mirror has created.
+   * @param stopped the first {@link #MAX_STOPPED} of the partitions that are no longer copied
+   * @param endOffsets the end offset of each partition when the topic became writable; empty until
+   * then
    */
   public record TopicState(
       String mirror,
@@ -99,18 +105,16 @@ public record MirrorsReport(
   }
 
   /**
-   * A partition that is no longer copied.
-   *
-   * @param sentence the cause and the way out
+   * A partition that the mirror no longer copies.
+   * @param sentence says why, and what the operator can do
    */
   public record Stopped(int partition, String reason, String sentence) {}
 
   /**
-   * Sums over the partitions of a topic that the reporting node leads.
-   *
-   * @param measured those whose end at the source it knows
-   * @param failing those whose last fetch failed
-   * @param lagMs the greatest
+   * Totals over those partitions of a mirrored topic that the reporting node leads.
+   * @param measured the number of partitions whose end offset at the source is known
+   * @param failing the number of partitions whose last fetch failed
+   * @param lagMs the greatest lag of any of the partitions
    */
   public record Led(
       int measured,

@@ -1,8 +1,7 @@
 package io.barnabas.reports.node;
 
 /**
- * How slow a broker's slowest disk is.
- *
- * @param slowestMs of its recent calls, among them the fsyncs for this report
+ * The latency of a broker's slowest disk.
+ * @param slowestMs the duration of its slowest recent call, including the fsyncs for this report
  */
 public record DiskLatencyReport(long slowestMs) {}

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A log directory and its disk.
- *
- * @param bytes of its replicas
- * @param growthBytesPerSecond of its replicas, net of deletions, over {@code windowMs}
+ * The state, usage and growth of a data directory and its disk.
+ * @param bytes the total size of its replicas
+ * @param growthBytesPerSecond the growth of its replicas, net of deletions, over {@code windowMs}
  * @param windowMs 5 to 10 minutes, or less after a start; 0 if no growth is known yet
- * @param untilFullMs at that growth; empty if the replicas do not grow
- * @param strays empty if there are none
+ * @param untilFullMs the time until the disk is full at that growth; empty if the replicas do not
+ * grow
+ * @param strays the folders of unassigned replicas; empty if there are none
  */
 public record DiskReport(
     String directory,
@@ -29,8 +29,8 @@ public record DiskReport(
     List<TopicUsage> fastestGrowing,
     Optional<Strays> strays) {
   /**
-   * The folders of partitions that the cluster did not have on the node when it started.
-   *
+   * The partition folders in a data directory that the cluster metadata did not assign to the node
+   * when it started.
    * @param some a few of their names
    */
   public record Strays(int folders, long bytes, List<String> some) {}

@@ -3,9 +3,9 @@ package io.barnabas.reports.node;
 /** The state of a log directory's disk. */
 public enum DiskState {
   OK,
-  /** It takes no records until it has free space again. */
+  /** The disk is full, and accepts no records until it has free space again. */
   FULL,
-  /** It has not responded for a while. */
+  /** Calls to the disk have neither returned nor failed for a while. */
   HUNG,
   FAILED,
   UNKNOWN

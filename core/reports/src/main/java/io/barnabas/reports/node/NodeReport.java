@@ -7,12 +7,13 @@ import java.util.Set;
 
 /**
  * The state of a node. It names only the topics that the caller may describe.
- *
- * @param version of Barnabas; empty from an older release, or if the node runs unpackaged classes
- * @param busiest the topics with the most bytes in and out here
- * @param heap the shares that borrow; empty from a node of an earlier release
- * @param overriddenSettings empty from a node of an earlier release, and without DescribeConfigs on
- *     the cluster
+ * @param version the Barnabas version; empty from an older release, or if the node runs unpackaged
+ * classes
+ * @param busiest the topics with the most bytes in and out on this node
+ * @param heap the use of the heap shares that can borrow from each other; empty from a node of an
+ * earlier release
+ * @param overriddenSettings empty from a node of an earlier release, or if the caller lacks
+ * DescribeConfigs on the cluster
  */
 public record NodeReport(
     long timeMs,
@@ -33,10 +34,9 @@ public record NodeReport(
       String name, String value, String atStart, boolean isOfAllNodes) {}
 
   /**
-   * The cluster, as this node knows it.
-   *
-   * @param metadataVersion of two nodes, that with the higher one has the newer metadata
-   * @param assignments for each node that has replicas
+   * A summary of the cluster, according to the reporting node's metadata.
+   * @param metadataVersion the version of that metadata; a higher version is newer
+   * @param assignments the counts of leaders and replicas for each node that has replicas
    */
   public record Cluster(
       String id,

@@ -1,11 +1,11 @@
 package io.barnabas.reports.node;
 
 /**
- * The partitions of a topic or a cluster, by their health.
- *
- * @param offline without a leader
- * @param underReplicated with a leader, and a replica outside the ISR that no reassignment adds
- * @param underMinIsr with a leader that refuses acks=all
+ * The numbers of partitions of a topic or a cluster, by their health.
+ * @param offline those without a leader
+ * @param underReplicated those with a leader, and a replica outside the ISR that no reassignment is
+ * adding
+ * @param underMinIsr those with a leader that refuses acks=all
  */
 public record PartitionCounts(
     int total, int offline, int underReplicated, int underMinIsr, int reassigning) {

@@ -1,6 +1,8 @@
 package io.barnabas.reports.node;
 
-/** What clients wrote and read in the last 10 to 15 seconds, without replication. */
+/**
+ * The rates at which clients wrote and read in the last 10 to 15 seconds, excluding replication.
+ */
 public record Rates(double recordsInPerSecond, double bytesInPerSecond, double bytesOutPerSecond) {
   public static final Rates NONE = new Rates(0, 0, 0);
 

@@ -3,16 +3,19 @@ package io.barnabas.reports.node;
 import java.util.List;
 import java.util.OptionalDouble;
 
-/** A node's samples, oldest first. A restart loses them. */
+/**
+ * A node's samples of traffic and latency, oldest first. They are kept only in memory, so a restart
+ * loses them.
+ */
 public record SamplesReport(int intervalMs, List<Sample> samples) {
   /**
-   * One interval. A latency is empty without such requests, and at most a quarter too high.
-   *
+   * A node's traffic and latencies in one sampling interval. A latency is empty if there were no
+   * such requests, and may be up to a quarter too high.
    * @param timeMs the end of the interval
-   * @param errorsPerSecond error codes in responses
-   * @param fetchP50Ms of consumers' fetches, with their wait for records
-   * @param bytes of all replicas
-   * @param underReplicated among the partitions that the node leads
+   * @param errorsPerSecond the rate of error codes in responses
+   * @param fetchP50Ms the median time of consumers' fetches, including their wait for records
+   * @param bytes the total size of the node's replicas
+   * @param underReplicated the number of under-replicated partitions that the node leads
    */
   public record Sample(
       long timeMs,

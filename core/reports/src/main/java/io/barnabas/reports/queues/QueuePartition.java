@@ -6,18 +6,17 @@ import java.util.Optional;
 /**
  * A share group's progress in one partition. The counters of redeliveries, dead letters and
  * discarded records begin when the leader loads the share partition.
- *
- * @param startOffset all records before it are finished
- * @param waiting the records that no member holds and that are not finished
- * @param inFlight the records that members hold
- * @param backingOff those of the waiting records that wait out a back-off
- * @param pendingDeadLetters the records whose dead letter is not acknowledged yet
- * @param discarded the records that were archived without a dead letter
- * @param members those whose share session has the partition
- * @param full whether a bound stops new deliveries
+ * @param startOffset the offset before which all records are finished
+ * @param waiting the number of unfinished records that no member holds
+ * @param inFlight the number of records that members hold
+ * @param backingOff the number of waiting records that are in a back-off
+ * @param pendingDeadLetters the number of records whose dead letter is not acknowledged yet
+ * @param discarded the number of records that were archived without a dead letter
+ * @param members the number of members whose share session has the partition
+ * @param full whether a limit stops new deliveries
  * @param oldestHolder the member that holds the record at the start offset
- * @param oldestDeliveryCount of the record at the start offset
- * @param heapLimit present while it holds back records that members could get
+ * @param oldestDeliveryCount the delivery count of the record at the start offset
+ * @param heapLimit present while a lack of heap holds back records that members could get
  * @param problem why dead letters or state writes fail
  * @param delay the next batch, if a fetch has found it too young for the delivery delay
  */
@@ -43,13 +42,15 @@ public record QueuePartition(
     Optional<Delay> delay) {
 
   /**
-   * A batch that waits out share.delivery.delay.ms, and all later records with it.
-   *
-   * @param timestampMs its highest timestamp, from which the delay counts
+   * A batch that is held back by share.delivery.delay.ms, which also holds back all later records.
+   * @param timestampMs the batch's highest timestamp, from which the delay counts
    */
   public record Delay(long offset, long records, long timestampMs, long dueMs) {}
 
-  /** Whether records are held up or lost, so that the group is worth an examination. */
+  /**
+   * Returns whether records of this share partition are held up or discarded, so that the group is
+   * worth examining.
+   */
   public boolean needsLook(long nowMs) {
     return problem.isPresent()
         || heapLimit.isPresent()
@@ -58,7 +59,10 @@ public record QueuePartition(
         || isHeldByTimestamp(nowMs);
   }
 
-  /** Whether members wait for records that a bound keeps from them. */
+  /**
+   * Returns whether the share partition has members and waiting records, but a limit stops new
+   * deliveries.
+   */
   public boolean isBlocked() {
     return full && members > 0 && waiting > 0;
   }

@@ -3,8 +3,8 @@ package io.barnabas.reports.queues;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * How far a share group has come in a partition, according to the share coordinator.
- *
- * @param offset the start offset plus the finished records after it. The lag counts from there
+ * A share group's position in a partition, according to the share coordinator.
+ * @param offset the start offset plus the number of finished records after it. The lag is measured
+ * from this offset
  */
 public record QueuePosition(String group, TopicIdPartition partition, long offset) {}

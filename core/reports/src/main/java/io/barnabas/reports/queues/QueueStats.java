@@ -3,31 +3,33 @@ package io.barnabas.reports.queues;
 import java.util.List;
 
 /**
- * What a node's metrics read about the share partitions that it leads. Any thread may call these
- * methods, and none does I/O. Counters begin when the node starts.
+ * The source of a node's metrics about the share partitions that it leads. Any thread may call
+ * these methods, and none does I/O. Counters begin when the node starts.
  */
 public interface QueueStats {
-  /** The share partitions that are loaded. Their own counters begin when they are loaded. */
+  /** Returns the state of each loaded share partition. Its own counters begin when it is loaded. */
   List<QueuePartition> partitions();
 
-  /** The open share sessions. */
+  /** Returns the number of open share sessions. */
   int sessions();
 
-  /** The partitions in all share sessions. */
+  /** Returns the total number of partitions in all share sessions. */
   int sessionPartitions();
 
-  /** Counts records acknowledged with the type: 1 accept, 2 release, 3 reject, 4 renew. */
+  /**
+   * Returns how many records were acknowledged with a type: 1 accept, 2 release, 3 reject, 4 renew.
+   */
   long acknowledged(byte type);
 
-  /** Counts records whose acquisition lock expired. */
+  /** Returns how many records have had their acquisition lock expire. */
   long lockTimeouts();
 
-  /** Counts share partitions loaded from the share coordinator. */
+  /** Returns how many times a share partition was loaded from the share coordinator. */
   long partitionLoads();
 
-  /** The estimated heap of share partitions and share sessions. */
+  /** Returns the estimated heap bytes of share partitions and share sessions. */
   long heapBytes();
 
-  /** The ShareFetch requests that wait for records. */
+  /** Returns the number of ShareFetch requests that are waiting for records. */
   int waitingFetches();
 }

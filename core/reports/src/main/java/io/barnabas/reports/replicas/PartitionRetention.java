@@ -5,14 +5,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What keeps the oldest records of a partition.
- *
+ * Explains why retention and compaction have not removed the oldest records of a partition.
  * @param oldest the oldest segment, which may be the active one
  * @param rollsAfterMs the first record with a later timestamp begins a new segment; empty if the
- *     active segment is empty. It also rolls when it has {@code segmentBytes}
+ * active segment is empty. It also rolls when it reaches {@code segmentBytes}
  * @param expiresAtMs when retention.ms ends for the oldest segment
  * @param nextCheckMs when retention is applied next
- * @param compaction empty unless cleanup.policy has compact
+ * @param compaction empty unless cleanup.policy includes compact
  */
 public record PartitionRetention(
     int partition,
@@ -28,7 +27,7 @@ public record PartitionRetention(
     OptionalLong expiresAtMs,
     long nextCheckMs,
     Optional<Compaction> compaction) {
-  /** The topic's settings in effect. -1 means no limit. */
+  /** The topic's effective retention and compaction settings. -1 means no limit. */
   public record Settings(
       List<String> cleanupPolicy,
       long retentionMs,
@@ -40,48 +39,53 @@ public record PartitionRetention(
       long deleteRetentionMs) {}
 
   /**
-   * One segment.
-   *
-   * @param firstTimestampMs of its first batch; not known for every segment after a restart
+   * The size and timestamps of one log segment.
+   * @param firstTimestampMs the timestamp of its first batch; not known for every segment after a
+   * restart
    */
   public record Segment(
       long baseOffset, long bytes, OptionalLong firstTimestampMs, OptionalLong maxTimestampMs) {}
 
   /** Why the oldest segment is not deleted. */
   public enum Deletion {
-    /** The log has no bytes. */
+    /** There is nothing to delete, because the log is empty. */
     EMPTY,
-    /** cleanup.policy lacks delete. */
+    /** Segments are not deleted, because cleanup.policy does not include delete. */
     NO_DELETE_POLICY,
     /** Neither retention.ms nor retention.bytes is set. */
     NO_LIMIT,
-    /** The next check deletes it. */
+    /** The oldest segment has expired, and the next retention check will delete it. */
     NEXT_CHECK,
-    /** It is due, but has records above the high watermark. */
+    /** The oldest segment is due for deletion, but has records above the high watermark. */
     NOT_REPLICATED,
-    /** Its newest timestamp is in the future. */
+    /** The oldest segment is kept because its newest timestamp is in the future. */
     FUTURE_TIMESTAMP,
-    /** The log is beyond a limit, but its only segment is the active one, with newer records. */
+    /**
+     * The log exceeds a retention limit, but its only segment is the active one, which has newer
+     * records.
+     */
     ACTIVE_SEGMENT,
-    /** The log is beyond a limit, but a segment is deleted only as a whole. */
+    /**
+     * The log exceeds a retention limit, but the oldest segment still has records to retain, and is
+     * deleted only as a whole.
+     */
     PARTLY_RETAINED,
-    /** The log is within its limits. */
+    /** The log is within its retention limits. */
     WITHIN_LIMITS,
     UNKNOWN
   }
 
   /**
-   * The state of compaction.
-   *
+   * The state of a partition's compaction.
    * @param firstDirtyOffset the first offset that is not compacted
-   * @param dirtyRatio of the segments that may be compacted now
+   * @param dirtyRatio the uncompacted fraction of the segments that may be compacted now
    */
   public record Compaction(State state, long firstDirtyOffset, double dirtyRatio) {
     /** What compaction waits for. */
     public enum State {
       /** All records are compacted. */
       DONE,
-      /** The cleaner takes the log in its next round. */
+      /** The cleaner will compact the log in its next round. */
       DUE,
       /** log.cleaner.enable is false. */
       CLEANER_OFF,
@@ -92,9 +96,9 @@ public record PartitionRetention(
       /** All records that are not compacted are in the active segment. */
       ACTIVE_SEGMENT,
       OPEN_TRANSACTION,
-      /** The next segment has records above the high watermark. */
+      /** The next segment to compact has records above the high watermark. */
       NOT_REPLICATED,
-      /** The next segment is younger than min.compaction.lag.ms. */
+      /** The next segment to compact is younger than min.compaction.lag.ms. */
       MIN_COMPACTION_LAG,
       /** The dirty ratio is not above min.cleanable.dirty.ratio. */
       DIRTY_RATIO,

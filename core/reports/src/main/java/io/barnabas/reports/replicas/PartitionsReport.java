@@ -7,10 +7,9 @@ import java.util.OptionalInt;
 
 /**
  * A page of partitions, as one node knows them.
- *
- * @param metadataVersion of two nodes, that with the higher one has the newer metadata
- * @param total the partitions that the query selects, on all pages
- * @param topic the sums of the query's topic; empty if it names none, or one that does not exist
+ * @param metadataVersion the version of the node's metadata; a higher version is newer
+ * @param total the number of partitions that the query selects, on all pages
+ * @param topic the totals of the query's topic; empty if the query names no existing topic
  */
 public record PartitionsReport(
     long timeMs,
@@ -19,12 +18,11 @@ public record PartitionsReport(
     Optional<TopicReport> topic,
     List<Partition> partitions) {
   /**
-   * A partition in the cluster metadata.
-   *
-   * @param minIsr the in-sync replicas that acks=all needs
+   * A partition's state in the cluster metadata, with the reporting node's own replica of it.
+   * @param minIsr the number of in-sync replicas that acks=all needs
    * @param elr the eligible leader replicas (KIP-966)
    * @param corrupt the replicas that were found corrupt, and are not repaired yet
-   * @param adding the replicas that a reassignment adds
+   * @param adding the replicas that a reassignment is adding
    * @param log this node's replica, if it is open
    * @param offlineReason why this node cannot open its replica
    * @param recoveryWait what keeps this node's replica from leading

@@ -4,8 +4,8 @@ import io.barnabas.reports.Query;
 import java.util.OptionalInt;
 
 /**
- * Asks what keeps the oldest records in the partitions of a topic that the node leads. Needs
- * Describe and DescribeConfigs on the topic.
+ * Asks why the oldest records have not been removed from the partitions of a topic that the node
+ * leads. Needs Describe and DescribeConfigs on the topic.
  */
 public record RetentionQuery(String topic, OptionalInt partition)
     implements Query<RetentionReport> {}

@@ -4,12 +4,13 @@ import io.barnabas.reports.node.PartitionCounts;
 import io.barnabas.reports.node.Rates;
 
 /**
- * A topic. Its partitions are those of the cluster; the other numbers are the node's own share.
- *
- * @param bytes of all replicas
- * @param offsets between log start offset and high watermark, in the leaders. Compaction and
- *     transaction markers make them more than the records
- * @param failsCompaction whether the cleaner has given up on a replica
+ * The summary of a topic. The partition counts cover the whole cluster; the other numbers cover
+ * only the reporting node.
+ * @param bytes the total size of the node's replicas
+ * @param offsets the number of offsets between log start offset and high watermark in the
+ * partitions that the node leads. With compaction and transaction markers, there are fewer records
+ * than that
+ * @param failsCompaction whether the cleaner has stopped compacting a replica after a failure
  */
 public record TopicReport(
     String topic,
@@ -23,7 +24,9 @@ public record TopicReport(
     boolean isTiered,
     boolean isMirrored,
     boolean failsCompaction) {
-  /** This topic with another node's share added. */
+  /**
+   * Returns this report with the sizes and rates of another node's report on the same topic added.
+   */
   public TopicReport plus(TopicReport share) {
     return new TopicReport(
         topic,

@@ -4,8 +4,7 @@ import io.barnabas.reports.Query;
 
 /**
  * Asks for the topics that the caller may describe, in the order of their names.
- *
- * @param contains a part of the name, in any case; may be empty
- * @param after the last name of the previous report; empty for the first
+ * @param contains selects the topics whose name contains this text, ignoring case; may be empty
+ * @param after the last name of the previous page; empty for the first page
  */
 public record TopicsQuery(String contains, String after) implements Query<TopicsReport> {}

@@ -3,9 +3,8 @@ package io.barnabas.reports.replicas;
 import java.util.List;
 
 /**
- * Topics, as one node knows them.
- *
- * @param metadataVersion as in {@link PartitionsReport}
- * @param omitted how many more follow
+ * A page of topics, as one node knows them.
+ * @param metadataVersion the version of the node's metadata; a higher version is newer
+ * @param omitted the number of matching topics after this page
  */
 public record TopicsReport(long metadataVersion, List<TopicReport> topics, int omitted) {}

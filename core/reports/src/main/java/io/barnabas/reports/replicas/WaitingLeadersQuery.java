@@ -10,9 +10,15 @@ import org.apache.kafka.common.TopicPartition;
  * the caller may not describe.
  */
 public record WaitingLeadersQuery() implements Query<WaitingLeadersQuery.Report> {
-  /** These fit into a report whatever their names. */
+  /**
+   * The maximum number of partitions in the report. This many fit however long their topics' names
+   * are.
+   */
   public static final int MAX_PARTITIONS = 5_000;
 
-  /** The first {@link #MAX_PARTITIONS} of these partitions, by topic and number. */
+  /**
+   * The partitions whose leader is waiting to compare an ambiguous tail: at most {@link
+   * #MAX_PARTITIONS}, sorted by topic and number.
+   */
   public record Report(List<TopicPartition> partitions) {}
 }

@@ -28,7 +28,10 @@ public final class OperationFields {
         .map(name -> new String(name, StandardCharsets.UTF_8));
   }
 
-  /** Empty if the node is too old for the operation, or has refused it. */
+  /**
+   * Reads an operation's response from the tagged field of a DescribeCluster response. Empty if the
+   * node is too old for the operation, or has refused it.
+   */
   public static <R> Optional<R> response(
       DescribeClusterResponseData carrier, OperationRequest<R> request) {
     return TaggedField.OPERATION_RESPONSE

@@ -79,7 +79,10 @@ public enum TaggedField {
     this.meaning = meaning;
   }
 
-  /** The messages that have the field, at their top or in an entry; separated by commas. */
+  /**
+   * Returns the comma-separated names of the Kafka messages that carry this field, at their top
+   * level or in an entry.
+   */
   public String messages() {
     return messages;
   }
@@ -92,18 +95,21 @@ public enum TaggedField {
     return meaning;
   }
 
-  /** Whether a message has any field that Kafka's library does not know. */
+  /** Returns whether a message has any tagged field that Kafka's library does not know. */
   public static boolean anyIn(Message message) {
     return !message.unknownTaggedFields().isEmpty();
   }
 
-  /** Adds the field. The protocol wants a message's fields in the order of their tags. */
+  /**
+   * Adds this tagged field to a message, and keeps the message's fields sorted by tag as the
+   * protocol requires.
+   */
   public void put(Message message, byte[] bytes) {
     message.unknownTaggedFields().add(new RawTaggedField(number, bytes));
     message.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
   }
 
-  /** Adds the field without content. */
+  /** Adds this tagged field to a message without content, as a flag. */
   public void mark(Message message) {
     put(message, new byte[0]);
   }
@@ -122,7 +128,10 @@ public enum TaggedField {
     put(message, bytes.array());
   }
 
-  /** Empty also if the field is missing. */
+  /**
+   * Reads this tagged field from a message as a list of ints. The list is empty if the field is
+   * missing.
+   */
   public List<Integer> findInts(Message message) {
     IntBuffer values = ByteBuffer.wrap(find(message).orElse(new byte[0])).asIntBuffer();
     return IntStream.range(0, values.limit()).mapToObj(values::get).toList();
@@ -141,7 +150,10 @@ public enum TaggedField {
     return find(message).isPresent();
   }
 
-  /** Empty also if the field has another size. */
+  /**
+   * Reads this tagged field from a message as an int; empty if the field is missing or has another
+   * size.
+   */
   public OptionalInt findInt(Message message) {
     byte[] bytes = find(message).orElse(null);
     return bytes != null && bytes.length == Integer.BYTES
@@ -149,7 +161,10 @@ public enum TaggedField {
         : OptionalInt.empty();
   }
 
-  /** Empty also if the field has another size. */
+  /**
+   * Reads this tagged field from a message as a long; empty if the field is missing or has another
+   * size.
+   */
   public OptionalLong findLong(Message message) {
     byte[] bytes = find(message).orElse(null);
     return bytes != null && bytes.length == Long.BYTES

@@ -3,17 +3,19 @@ package io.barnabas.reports.tiering;
 import java.util.OptionalLong;
 
 /**
- * Whether a cluster may write to its folder in the bucket. Clusters that were started from copies
- * of the same disks have the same folder.
- *
- * @param lastWriteMs when the other cluster last showed that it runs, if one owns the folder
+ * Says which cluster owns, and so may write to, this cluster's folder in the bucket. Clusters that
+ * were started from copies of the same disks have the same folder.
+ * @param lastWriteMs if another cluster owns the folder, when it last showed that it is running
  */
 public record BucketOwnerReport(Owner owner, OptionalLong lastWriteMs) {
-  /** The cluster that has written the newest token. */
+  /** Which cluster owns the folder in the bucket, by having written the newest ownership token. */
   public enum Owner {
     THIS_CLUSTER,
     OTHER_CLUSTER,
-    /** The bucket has not been read yet, or the cluster has never used it. */
+    /**
+     * The owner is not known, because the bucket has not been read yet, or the cluster has never
+     * used it.
+     */
     UNKNOWN
   }
 }

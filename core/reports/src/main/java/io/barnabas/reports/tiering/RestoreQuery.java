@@ -4,7 +4,10 @@ import io.barnabas.reports.Query;
 
 /** Asks a node what can be restored from its bucket. Needs AlterConfigs on the cluster. */
 public record RestoreQuery() implements Query<RestoreReport> {
-  /** The cluster-wide setting that starts a restore. The controller removes it at the end. */
+  /**
+   * The name of the cluster-wide setting that starts a restore from the bucket. The controller
+   * removes it when the restore ends.
+   */
   public static final String FROM = "remote.storage.restore.from";
 
   /** The cluster-wide setting that lets the restored cluster delete the source's objects. */

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The other clusters in a bucket.
- *
- * @param outcome of this cluster's last restore that has ended
+ * The other clusters whose backups are in the bucket, and the state of this cluster's restore from
+ * one of them.
+ * @param outcome the result of this cluster's last finished restore
  * @param origin present if this cluster has been restored
  */
 public record RestoreReport(
@@ -18,41 +18,45 @@ public record RestoreReport(
    */
   public record Origin(String source, Adoption adoption, List<String> missing) {}
 
-  /** Whether a restored cluster deletes its source's objects as they expire. */
+  /**
+   * Whether a restored cluster has adopted its source's objects in the bucket, and so deletes them
+   * as they expire.
+   */
   public enum Adoption {
     NONE,
     VALID,
-    /** The source has written a backup since it was adopted. */
+    /** The adoption is void, because the source has written a backup since it was adopted. */
     VOID,
     UNKNOWN
   }
 
   /**
-   * A cluster that can be restored.
-   *
-   * @param name its cluster id, a dot, and an id that differs between clusters with that id
+   * A cluster that can be restored from the bucket.
+   * @param name its cluster ID, a dot, and an ID that distinguishes clusters with the same cluster
+   * ID
    * @param copiedMs when it last copied its metadata to the bucket
-   * @param topics the first by name, as many as fit
+   * @param topics its first topics by name, as many as fit
    * @param note why topics are not listed
    * @param hasSchemas whether it has backed up the schema registry's topic
    */
   public record Source(
       String name, long copiedMs, List<Topic> topics, Optional<String> note, boolean hasSchemas) {}
 
-  /** A topic of a source. Only a tiered one has records in the bucket. */
+  /** A topic of a cluster that can be restored. Only a tiered topic has records in the bucket. */
   public record Topic(String name, int partitions, boolean isTiered) {}
 
   /**
-   * The end of a restore.
-   *
+   * The result of a finished restore from the bucket.
    * @param id differs for each attempt
    * @param refusal why nothing was restored
-   * @param partitions the tiered ones
-   * @param emptyTopics those that were not tiered, as many as fit
+   * @param partitions the restored tiered partitions
+   * @param emptyTopics the topics that were restored without records because they were not tiered,
+   * as many as fit
    * @param notes what was changed or left out
-   * @param isIncomplete whether records, topics, schemas or offsets are left out. The first notes
-   *     name them
-   * @param isLateAdoption whether an earlier restore's source was adopted, and nothing restored
+   * @param isIncomplete whether records, topics, schemas or offsets were left out. The first notes
+   * name them
+   * @param isLateAdoption whether only an earlier restore's source was adopted, and nothing was
+   * restored
    * @param hasSchemas whether the schema registry's topic was restored
    */
   public record Outcome(
@@ -118,10 +122,9 @@ public record RestoreReport(
   }
 
   /**
-   * A restored partition.
-   *
+   * A partition that was restored from the bucket.
    * @param endOffset the offset after its last record
-   * @param maxTimestampMs of its last segment; -1 if it has none
+   * @param maxTimestampMs the highest timestamp of its last segment; -1 if it has none
    */
   public record Partition(
       String topic, int partition, long startOffset, long endOffset, long maxTimestampMs) {}

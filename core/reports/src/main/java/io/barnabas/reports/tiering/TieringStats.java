@@ -3,11 +3,11 @@ package io.barnabas.reports.tiering;
 import java.util.List;
 
 /**
- * What a node's metrics read about tiered storage. Any thread may call these methods, and none does
- * I/O. Counters begin when the node starts.
+ * The source of a node's metrics about tiered storage. Any thread may call these methods, and none
+ * does I/O. Counters begin when the node starts.
  */
 public interface TieringStats {
-  /** Counts one kind of call to the object store. */
+  /** The numbers of requests, bytes and errors for one kind of call to the object store. */
   record Traffic(long requests, long bytes, long errors) {}
 
   /** The tiered partitions that this node leads. */
@@ -19,6 +19,6 @@ public interface TieringStats {
 
   Traffic deletions();
 
-  /** The heap that cached remote records take. */
+  /** Returns the heap bytes that cached records from remote segments take. */
   long cacheBytes();
 }
