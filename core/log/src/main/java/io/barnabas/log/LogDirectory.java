@@ -32,6 +32,7 @@ import io.barnabas.log.recovery.CheckpointedOffsets;
 import io.barnabas.log.recovery.LogRepair;
 import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
@@ -623,6 +624,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   public List<DamagedFolders.Damaged> setAsideFolders() {
     return services.setAsideFolders().all();
+  }
+
+  /**
+   * Durably records a loss of which there are no files, as one of the {@link #setAsideFolders}.
+   *
+   * @param reason sentences for the operator
+   */
+  public void reportLoss(TopicIdPartition id, String reason) throws IOException {
+    SetAsideFiles note = services.setAsideFolders().forLoss(id, reason);
+    note.createFolder();
+    note.finish();
   }
 
   /**

@@ -190,6 +190,9 @@ final class DirectoryReconciler {
    */
   private boolean applyImage(ClusterImage wanted, boolean wasCutShort) {
     node.strays().setAside(wanted, node.self().isRegistered(wanted), worker);
+    if (node.self().isRegistered(wanted)) {
+      node.locations().missingBackups().reportElected(directory, wanted);
+    }
     closeCorruptReplicas(wanted);
     closeReplicasIfDirectoryFailed();
     deleteUnassignedReplicas(wanted);

@@ -26,6 +26,7 @@ final class ReplicaLocations {
   private final int nodeId;
   private final LogDirectories directories;
   private final DirectoryReporter reporter;
+  private final MissingBackups missingBackups;
   private final Map<TopicIdPartition, LogDirectory> locations = new ConcurrentHashMap<>();
 
   /**
@@ -38,6 +39,11 @@ final class ReplicaLocations {
     this.reporter = reporter;
     this.nodeId = nodeId;
     this.directories = directories;
+    missingBackups = new MissingBackups(nodeId);
+  }
+
+  MissingBackups missingBackups() {
+    return missingBackups;
   }
 
   /**
@@ -105,6 +111,7 @@ final class ReplicaLocations {
           directories.locateOrPlaceLog(
               id, known.directoryOf(nodeId), mayCreateEmpty(known, isRegistered));
       home.recordExpectedLog(id);
+      missingBackups.noteNotFound(id, home);
       locations.put(id, home);
     } catch (OfflineDirectoryException e) {
       if (!(e instanceof MissingDirectoryException)) {

@@ -9,6 +9,8 @@ import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.reports.replicas.SetAsideQuery;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.world.Listener;
 import io.barnabas.world.simulated.SimulatedMachine;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -195,6 +198,27 @@ public class RestoredClusterTest {
       }
     }
 
+    /** The reasons of the losses that the nodes report to the cluster's status. */
+    List<String> losses() {
+      List<String> reasons = new ArrayList<>();
+      for (int node : nodes()) {
+        try (TestClient client = cluster.client(node)) {
+          var response =
+              client.call(
+                  ApiKeys.DESCRIBE_CLUSTER,
+                  2,
+                  OperationFields.carrying(SetAsideQuery.ALL),
+                  DescribeClusterResponseData.class);
+          OperationFields.response(response, SetAsideQuery.ALL).orElseThrow().losses().stream()
+              .flatMap(losses -> losses.newest().stream())
+              .forEach(loss -> reasons.add(loss.reason().orElseThrow()));
+        } catch (Exception e) {
+          throw new AssertionError(e);
+        }
+      }
+      return reasons;
+    }
+
     boolean isMarked(int node) {
       try {
         return RestoreMark.PARTITIONS.isIn(machine(node).disk(), DATA);
@@ -341,6 +365,12 @@ public class RestoredClusterTest {
               LIMIT_MS,
               () -> backup.cluster.takesPart(2) && !backup.machine(2).disk().exists(FOLDER));
           assertThat(new StrayFolders(backup.machine(2).disk(), DATA).listStrays()).hasSize(1);
+          backup.cluster.await(
+              "all take part",
+              LIMIT_MS,
+              () -> nodes().stream().allMatch(backup.cluster::takesPart));
+          backup.cluster.await("the loss is reported", LIMIT_MS, () -> !backup.losses().isEmpty());
+          assertThat(backup.losses()).singleElement().asString().contains("moved");
 
           backup.restoreAll();
           DirectoryCopy.of(backup.machine(2).disk(), FOLDER)
@@ -348,6 +378,36 @@ public class RestoredClusterTest {
           backup.begin(nodes());
           backup.write();
           assertThat(backup.read()).containsExactly("record 0", "record 1");
+          assertThat(backup.losses()).isEmpty();
+        });
+  }
+
+  @Test
+  void aReplicaThatOnlyOneBackupLacksIsNoLoss() {
+    run(
+        11,
+        backup -> {
+          backup.moveTo(2);
+          backup.write();
+          for (int node : nodes()) {
+            backup.cluster.stop(node);
+            backup.copies.put(node, DirectoryCopy.of(backup.machine(node).disk(), DATA));
+            backup.cluster.begin(node).join();
+            if (node == 1) {
+              try (TestClient client = backup.cluster.client(backup.cluster.controller())) {
+                Requests.move(client, "t", List.of(1, 2));
+              }
+              backup.awaitInSync(2);
+            }
+          }
+          backup.restoreAll();
+          backup.begin(nodes());
+          backup.write();
+          backup.awaitInSync(2);
+          backup.moveTo(1);
+          backup.write();
+          assertThat(backup.read()).startsWith("record 0");
+          assertThat(backup.losses()).isEmpty();
         });
   }
 
