@@ -6,7 +6,6 @@ import io.barnabas.reports.json.Json;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -14,7 +13,6 @@ import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 /** Lists, creates and deletes the users that authenticate with SCRAM. */
 public final class Users {
@@ -66,13 +64,9 @@ public final class Users {
     }
   }
 
-  /**
-   * Expires the user's tokens after its passwords are deleted, when it can request no further ones.
-   * It also does so before, because a client that deletes its own user loses its connections.
-   */
+  /** Deletes the passwords first, so that no new connection can ask for further tokens. */
   public static Deleted delete(Admin admin, String user) {
     List<ScramCredentialInfo> credentials = credentials(admin, user);
-    Optional<List<String>> endedFirst = Tokens.expireAllOf(admin, user);
     for (ScramCredentialInfo credential : credentials) {
       Blocking.await(
           admin
@@ -80,25 +74,12 @@ public final class Users {
                   List.of(new UserScramCredentialDeletion(user, credential.mechanism())))
               .all());
     }
-    Optional<List<String>> ended =
-        endedFirst.map(first ->
-            Stream.concat(first.stream(), expireRemaining(admin, user).stream())
-                .distinct()
-                .toList());
+    Optional<List<String>> ended = Tokens.expireAllOf(admin, user);
 
     if (credentials.isEmpty() && ended.orElse(List.of()).isEmpty()) {
       throw new AdminException("There is no user " + user + ".");
     }
     return new Deleted(user, !credentials.isEmpty(), ended);
-  }
-
-  private static List<String> expireRemaining(Admin admin, String user) {
-    try {
-      return Tokens.expireAllOf(admin, user).orElse(List.of());
-    } catch (SaslAuthenticationException _) {
-      // The client has deleted its own user, whose tokens it has expired just before.
-      return List.of();
-    }
   }
 
   /**

@@ -9,6 +9,7 @@ import io.barnabas.reports.clients.FailedConnection.Cause;
 import io.barnabas.world.World;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -28,6 +29,18 @@ import org.jspecify.annotations.Nullable;
  * the connection's reading thread, unless a method says otherwise.
  */
 final class Authentication {
+  /**
+   * A client that deletes its own user expires that user's tokens afterwards. So a connection may
+   * send these requests for {@link #CLEANUP_NANOS} after its last request as an existing user.
+   */
+  private static final Set<Short> CLEANUP_APIS =
+      Set.of(
+          ApiKeys.METADATA.id,
+          ApiKeys.DESCRIBE_DELEGATION_TOKEN.id,
+          ApiKeys.EXPIRE_DELEGATION_TOKEN.id);
+
+  private static final long CLEANUP_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private final World world;
   private final SaslServers servers;
   private final LongTokenChecks longTokens;
@@ -47,6 +60,7 @@ final class Authentication {
   private String mechanism = "";
   private long expiresNanos;
   private boolean expires;
+  private long userLastSeenNanos;
   private volatile @Nullable KafkaPrincipal principal;
 
   /** The delegation token of the last authentication, if it had one. */
@@ -126,7 +140,16 @@ final class Authentication {
           Cause.AUTHENTICATION_FAILED, "its delegation token has ended");
     }
     KafkaPrincipal user = principal;
-    if (user != null && delegation.isEmpty() && servers.isDeleted(mechanism, user.getName())) {
+    if (user != null && delegation.isEmpty()) {
+      checkNotDeleted(user, api);
+    }
+  }
+
+  private void checkNotDeleted(KafkaPrincipal user, short api) throws MalformedRequestException {
+    long nowNanos = world.clock().nanoTime();
+    if (!servers.isDeleted(mechanism, user.getName())) {
+      userLastSeenNanos = nowNanos;
+    } else if (!CLEANUP_APIS.contains(api) || nowNanos - userLastSeenNanos > CLEANUP_NANOS) {
       throw new MalformedRequestException(Cause.AUTHENTICATION_FAILED, "its user was deleted");
     }
   }
@@ -251,6 +274,7 @@ final class Authentication {
     }
     expires = current.sessionMs() > 0;
     expiresNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(current.sessionMs());
+    userLastSeenNanos = world.clock().nanoTime();
     mechanism = current.mechanism();
     delegation = current.delegation();
     principal = proved;

@@ -418,6 +418,7 @@ class DelegationTokenClusterTest {
         SETTINGS,
         cluster -> {
           try (TestClient alice = connect(cluster, 1, ALICE);
+              TestClient command = connect(cluster, 1, ALICE);
               TestClient admin = cluster.peer(1)) {
             assertThat(create(alice).errorCode()).isZero();
             for (byte mechanism = 1; mechanism <= 2; mechanism++) {
@@ -437,6 +438,12 @@ class DelegationTokenClusterTest {
             }
             assertThat(cluster.newest().security().scramCredentials()).isEmpty();
             assertThatThrownBy(() -> create(alice)).isInstanceOf(IOException.class);
+
+            // A command that has deleted its own user then expires that user's tokens.
+            byte[] hmac = describe(command).tokens().getFirst().hmac();
+            assertThat(expire(command, hmac).errorCode()).isZero();
+            cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(31));
+            assertThatThrownBy(() -> describe(command)).isInstanceOf(IOException.class);
           }
         });
   }
