@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -103,6 +104,16 @@ class GuardedCommandsTest {
     assertThat(bob.errors(1, "topics delete t __consumer_offsets")).contains("--force");
     assertThat(bob.output("topics delete t __consumer_offsets --force"))
         .isEqualTo("Deleted t.\nDeleted __consumer_offsets.\n");
+  }
+
+  @Test
+  void forceDeletesTheStateOfTransactionsWithAnyClientId() throws Exception {
+    Terminal bob = as("bob");
+    Files.writeString(
+        directory.resolve("bob.properties"), "\nclient.id=ops", StandardOpenOption.APPEND);
+    bob.errors(1, "transactions describe creates-the-topic");
+    assertThat(bob.output("topics delete __transaction_state --force"))
+        .isEqualTo("Deleted __transaction_state.\n");
   }
 
   @Test

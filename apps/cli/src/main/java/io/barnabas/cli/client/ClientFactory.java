@@ -34,6 +34,8 @@ import picocli.CommandLine.Option;
 
 /** The options that name a cluster. Makes the clients for that cluster. */
 public final class ClientFactory {
+  public static final String DEFAULT_CLIENT_ID = "barnabas-cli";
+
   private static final int REQUEST_LIMIT_MS = 5_000;
   private static final int CALL_LIMIT_MS = 10_000;
   private static final String REQUEST_LIMIT = "request.timeout.ms";
@@ -295,7 +297,7 @@ public final class ClientFactory {
     Properties config = new Properties();
     config.putAll(file().settings());
     config.put("bootstrap.servers", servers());
-    config.putIfAbsent("client.id", "barnabas-cli");
+    config.putIfAbsent("client.id", DEFAULT_CLIENT_ID);
     config.putIfAbsent("enable.metrics.push", "false");
     config.putIfAbsent("metric.reporters", "");
     return config;

@@ -366,7 +366,8 @@ public final class TopicsCommand extends CommandGroup {
 
     @Override
     protected void run(ClientFactory cluster, Output out) {
-      try (Admin admin = cluster.admin()) {
+      // Nodes delete the state of transactions and share groups only for the default client ID.
+      try (Admin admin = force ? cluster.admin(ClientFactory.DEFAULT_CLIENT_ID) : cluster.admin()) {
         boolean isRefused = !force && names.stream().anyMatch(TopicImage::isInternal);
         report(
             confirmation.isNeeded(out) && !isRefused

@@ -169,8 +169,8 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
         .setErrorCode(Errors.POLICY_VIOLATION.code())
         .setErrorMessage(
             "Deleting this topic splits open transactions or loses the progress of share groups."
-                + " To do it anyway, use 'barnabas topics delete --force' with its default"
-                + " client.id.");
+                + " To do it anyway, use 'barnabas topics delete --force'. An earlier"
+                + " release's command must have its default client.id.");
   }
 
   private static Optional<String> name(Named topic, ClusterImage image) {
