@@ -101,8 +101,8 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
   }
 
   /**
-   * Leaves out each new ACL whose prefix or wildcard would grant access to a topic that the mirror
-   * does not select. An ACL that this cluster already has stays, so that its users keep working.
+   * Leaves out each new ACL whose prefix or wildcard would grant access to this cluster's own
+   * resources. An ACL that this cluster already has stays, so that its users keep working.
    */
   private void removeOverlyBroadAcls(List<AclBinding> acls, Consumer<Note> notes) {
     ClusterImage image = target.image();
@@ -112,7 +112,7 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
     image
         .topicIds()
         .forEach((name, id) -> {
-          if (!copies.contains(id) && !source.selects(name) && !MirrorRules.isInternal(name)) {
+          if (!copies.contains(id) && !MirrorRules.isInternal(name)) {
             others.add(name);
           }
         });
@@ -124,17 +124,22 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
             notes.accept(
                 FollowAcls.note(
                     acl,
-                    "It also covers topics here that the mirror does not select. If that is"
+                    "It also covers this cluster's own topics or their clients. If that is"
                         + " intended, create it here.")));
     acls.removeIf(overreaches);
   }
 
   private static boolean wildcardGrantsAccessToAny(AclBinding acl, NavigableSet<String> topics) {
     ResourcePattern pattern = acl.pattern();
-    if (acl.entry().permissionType() != AclPermissionType.ALLOW
-        || pattern.resourceType() != ResourceType.TOPIC
-        || namesOneTopic(pattern)) {
+    if (acl.entry().permissionType() != AclPermissionType.ALLOW || namesOneTopic(pattern)) {
       return false;
+    }
+    if (pattern.resourceType() != ResourceType.TOPIC) {
+      // The metadata lists neither groups nor transactional IDs, so a prefix cannot be judged.
+      return (pattern.resourceType() == ResourceType.GROUP
+              || pattern.resourceType() == ResourceType.TRANSACTIONAL_ID)
+          && pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE)
+          && !topics.isEmpty();
     }
     String prefix = pattern.patternType() == PatternType.PREFIXED ? pattern.name() : "";
     String first = topics.ceiling(prefix);

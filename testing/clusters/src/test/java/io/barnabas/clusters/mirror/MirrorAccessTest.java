@@ -58,7 +58,30 @@ class MirrorAccessTest {
               new MetadataRecord.AclAdded(new Uuid(1, 4), narrow));
           pair.await("the later ACL", () -> acls(pair).contains(narrow));
           assertThat(acls(pair)).containsExactlyInAnyOrder(earlier, narrow);
-          pair.awaitNote(Kind.ACL, "does not select");
+          pair.awaitNote(Kind.ACL, "this cluster's own");
+        });
+  }
+
+  /** The mirror's pattern matches the name of a topic that is no copy. */
+  @Test
+  void wildcardsAreNotCopiedIntoAClusterThatHasItsOwnTopics() {
+    MirroredPair.run(
+        3,
+        1,
+        pair -> {
+          pair.target().createTopic("payroll", 1, 1);
+          AclBinding topics = read("eve", PatternType.LITERAL, "*");
+          var groups = new ResourcePattern(ResourceType.GROUP, "*", PatternType.LITERAL);
+          var someGroups = new ResourcePattern(ResourceType.GROUP, "eve-", PatternType.PREFIXED);
+          AclBinding narrow = new AclBinding(someGroups, topics.entry());
+          apply(
+              pair.source(),
+              new MetadataRecord.AclAdded(new Uuid(1, 1), topics),
+              new MetadataRecord.AclAdded(new Uuid(1, 2), new AclBinding(groups, topics.entry())),
+              new MetadataRecord.AclAdded(new Uuid(1, 3), narrow));
+          pair.direct(MirroredPair.creation(pair.source().bootstrapServers(), Map.of(), ".*"));
+          pair.await("the narrow ACL", () -> acls(pair).contains(narrow));
+          assertThat(acls(pair)).containsExactly(narrow);
         });
   }
 
