@@ -223,6 +223,23 @@ class ConsoleOperationsTest {
   }
 
   @Test
+  void aDeadLetterThatCouldBeForgedIsSentOnlyToATrustedTopic() throws Exception {
+    PlantedDeadLetters queue = PlantedDeadLetters.create(admin, "pay", Map.of());
+    node.allow("reader", TOPIC, queue.topic(), AclOperation.WRITE);
+    producer.send(queue.letter(0, "a copy")).get();
+    assertThat(api.post("/redrives/preview", "{'group':'pay'}").ok())
+        .contains("\"ranges\":[]", "could be forged");
+
+    Response plan = api.post("/redrives/preview", "{'group':'pay','trusted':['pay']}");
+    assertThat(plan.ok()).contains("\"from\":\"0\",\"until\":\"1\"");
+    String confirmation =
+        "{'group':'pay','trusted':['pay'],'topicId':'%s',".formatted(plan.text("topicId"))
+            + "'ranges':[{'partition':0,'from':'0','until':'1'}]}";
+    api.post("/redrives", confirmation).ok();
+    assertThat(values("pay")).containsExactly("a copy");
+  }
+
+  @Test
   void aRedriveThatRunsOutOfTimeGoesOnInItsNextStep() throws Exception {
     PlantedDeadLetters queue = PlantedDeadLetters.create(admin, "many", Map.of());
     List<String> copies = List.of("a", "b", "c");
@@ -233,15 +250,15 @@ class ConsoleOperationsTest {
     properties.putAll(node.login(SecuredNode.SUPER_USER));
     properties.put("request.timeout.ms", "5000");
     var hurried = new QueueRedrive.Means(admin, properties, 0, () -> true);
-    assertThat(QueueRedrive.plan(hurried, "many", false))
+    assertThat(QueueRedrive.plan(hurried, "many", false, List.of()))
         .extracting(QueueRedrive::ranges, QueueRedrive::uncounted)
         .containsExactly(List.of(new Range(0, 0, 1)), 2L);
 
     var patient = new QueueRedrive.Means(admin, properties, 0, () -> false);
-    QueueRedrive step = QueueRedrive.plan(patient, "many", false);
+    QueueRedrive step = QueueRedrive.plan(patient, "many", false, List.of());
     for (int sent = 0; sent < copies.size(); sent++) {
       assertThat(step.ranges()).containsExactly(new Range(0, sent, copies.size()));
-      step = QueueRedrive.confirm(hurried, "many", false, step.topicId(), step.ranges());
+      step = QueueRedrive.confirm(hurried, "many", false, List.of(), step.topicId(), step.ranges());
     }
     assertThat(step.ranges()).isEmpty();
     assertThat(values("many")).isEqualTo(copies);

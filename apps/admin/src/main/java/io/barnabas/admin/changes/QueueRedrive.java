@@ -66,10 +66,12 @@ public record QueueRedrive(
    * Sends nothing.
    *
    * @param compacted whether records may go to compacted topics
+   * @param trusted source topics whose dead letters are sent even if they could be forged
    */
-  public static QueueRedrive plan(Means means, String group, boolean compacted) {
+  public static QueueRedrive plan(
+      Means means, String group, boolean compacted, List<String> trusted) {
     Uuid topicId = deadLetterTopic(means, group).topicId();
-    Redriver.Part part = run(means, group, compacted, Optional.empty(), Optional.empty());
+    Redriver.Part part = run(means, group, compacted, trusted, Optional.empty(), Optional.empty());
     long uncounted = part.left().stream().mapToLong(it -> it.until() - it.from()).sum();
     return new QueueRedrive(group, compacted, topicId, part.passed(), uncounted, part.redrive());
   }
@@ -80,11 +82,17 @@ public record QueueRedrive(
    * @throws AdminException if another redrive has run, or the dead letter topic is another
    */
   public static QueueRedrive confirm(
-      Means means, String group, boolean compacted, Uuid topicId, List<Range> ranges) {
+      Means means,
+      String group,
+      boolean compacted,
+      List<String> trusted,
+      Uuid topicId,
+      List<Range> ranges) {
     Topics.requireSame(deadLetterTopic(means, group), topicId);
     Producer<byte[], byte[]> producer = producer(means);
     try {
-      Redriver.Part part = run(means, group, compacted, Optional.of(ranges), Optional.of(producer));
+      Redriver.Part part =
+          run(means, group, compacted, trusted, Optional.of(ranges), Optional.of(producer));
       return new QueueRedrive(group, compacted, topicId, part.left(), 0, part.redrive());
     } finally {
       producer.close(Duration.ZERO);
@@ -99,6 +107,7 @@ public record QueueRedrive(
       Means means,
       String group,
       boolean compacted,
+      List<String> trusted,
       Optional<List<Range>> ranges,
       Optional<Producer<byte[], byte[]>> producer) {
     try (NodeClient client = new NodeClient(means.properties(), true, means.bufferBytes())) {
@@ -107,7 +116,8 @@ public record QueueRedrive(
       return Redriver.run(
           means.admin(),
           group,
-          new Redriver.Scope(compacted, "allow compacted topics", Set.of(), ranges, means.isOver()),
+          new Redriver.Scope(
+              compacted, "allow compacted topics", Set.copyOf(trusted), ranges, means.isOver()),
           new Redriver.Lookups(
               lookup.apply(IsolationLevel.READ_UNCOMMITTED),
               lookup.apply(IsolationLevel.READ_UNCOMMITTED),

@@ -18,10 +18,14 @@ final class GroupChangeEndpoints {
 
   record DeletedGroup(String group, String state) {}
 
-  record WantedRedrive(String group, boolean compacted) {}
+  record WantedRedrive(String group, boolean compacted, List<String> trusted) {}
 
   record ConfirmedRedrive(
-      String group, boolean compacted, Uuid topicId, List<Redriver.Range> ranges) {}
+      String group,
+      boolean compacted,
+      List<String> trusted,
+      Uuid topicId,
+      List<Redriver.Range> ranges) {}
 
   private GroupChangeEndpoints() {}
 
@@ -44,7 +48,8 @@ final class GroupChangeEndpoints {
             "Counts the dead letters that a redrive of a share group would send back.",
             WantedRedrive.class,
             QueueRedrive.class,
-            (caller, in) -> QueueRedrive.plan(means(caller), in.group(), in.compacted())),
+            (caller, in) ->
+                QueueRedrive.plan(means(caller), in.group(), in.compacted(), in.trusted())),
         Endpoint.transfer(
             "/redrives",
             "Sends back the dead letters in the ranges of a preview. Repeat the request with the"
@@ -53,7 +58,12 @@ final class GroupChangeEndpoints {
             QueueRedrive.class,
             (caller, in) ->
                 QueueRedrive.confirm(
-                    means(caller), in.group(), in.compacted(), in.topicId(), in.ranges())));
+                    means(caller),
+                    in.group(),
+                    in.compacted(),
+                    in.trusted(),
+                    in.topicId(),
+                    in.ranges())));
   }
 
   private static GroupDeletion planDeletion(Caller caller, String group) {

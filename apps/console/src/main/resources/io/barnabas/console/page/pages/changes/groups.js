@@ -1,5 +1,5 @@
 // Deletes a group, and redrives a queue.
-import { ActionDialog, CheckField, Facts, Notice, Table, TopicLink, big, format, get, href, html, navigate, send, toast, useEffect, useRef, useState } from '../../kit.js';
+import { ActionDialog, CheckField, Facts, Notice, Table, TextField, TopicLink, big, format, get, href, html, navigate, send, toast, useEffect, useRef, useState } from '../../kit.js';
 import { ChangeButton } from './change-button.js';
 
 const SHOWN_TOPICS = 20;
@@ -51,6 +51,8 @@ const stopText = (stop) => `The redrive stops at ${placeOf(stop)}. ${stop.reason
 
 function RedriveDialog({ group, onClose }) {
   const [compacted, setCompacted] = useState(false);
+  const [trustedText, setTrustedText] = useState('');
+  const trusted = trustedText.split(/[\s,]+/).filter(Boolean);
   const [progress, setProgress] = useState(null);
   const isOpen = useRef(true);
   useEffect(() => () => (isOpen.current = false), []);
@@ -61,7 +63,7 @@ function RedriveDialog({ group, onClose }) {
     try {
       while (left.length > 0 && isOpen.current) {
         setProgress(sent);
-        const step = await send('POST', 'redrives', { body: { group, compacted, topicId, ranges: left } });
+        const step = await send('POST', 'redrives', { body: { group, compacted, trusted, topicId, ranges: left } });
         [left, sent, skipped] = [step.ranges, sent + big(step.redrive.records), skipped + big(step.redrive.skipped)];
         stops.push(...step.redrive.stops.map(stopText));
       }
@@ -78,7 +80,7 @@ function RedriveDialog({ group, onClose }) {
     title="Redrive the dead letters of ${group}"
     confirm="Send back"
     wide
-    preview=${() => send('POST', 'redrives/preview', { body: { group, compacted } })}
+    preview=${() => send('POST', 'redrives/preview', { body: { group, compacted, trusted } })}
     effect=${effect}
     isEmpty=${(plan) => plan.ranges.length === 0}
     run=${redrive}
@@ -86,6 +88,7 @@ function RedriveDialog({ group, onClose }) {
   >
     <p class="muted">Appends each dead letter that no earlier redrive has passed to its source partition again. It deletes nothing.</p>
     <${CheckField} label="Allow compacted topics" hint="There, an old record replaces the newer value of its key." value=${compacted} onChange=${setCompacted} />
+    <${TextField} label="Trusted source topics" hint="Optional. Dead letters go to these topics even if they could be forged." value=${trustedText} onChange=${setTrustedText} />
   <//>`;
 }
 
