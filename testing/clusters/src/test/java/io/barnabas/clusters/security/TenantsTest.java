@@ -20,13 +20,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -69,10 +75,15 @@ class TenantsTest {
   }
 
   private static Errors set(TestClient client, String name, String value) throws IOException {
+    return set(client, GROUP, name, value);
+  }
+
+  private static Errors set(TestClient client, String group, String name, String value)
+      throws IOException {
     var resource =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(ConfigResource.Type.GROUP.id())
-            .setResourceName(GROUP);
+            .setResourceName(group);
     resource
         .configs()
         .add(
@@ -102,6 +113,82 @@ class TenantsTest {
     request.resources().add(resource);
     var response = client.call(ApiKeys.ALTER_CONFIGS, 2, request, AlterConfigsResponseData.class);
     return Errors.forCode(response.responses().getFirst().errorCode());
+  }
+
+  @Test
+  void theAdministratorCanStopATenantThatHasFilledItsPartOfTheHeap() {
+    SimulatedCluster.run(
+        7,
+        3,
+        true,
+        AuditTopicTest.SETTINGS,
+        cluster -> {
+          for (int node = 1; node <= 3; node++) {
+            cluster.stop(node);
+            cluster.world().machine(SimulatedCluster.machine(node)).resizeHeap(128 << 20);
+            cluster.begin(node).join();
+          }
+          allowBob(cluster, AclOperation.ALTER_CONFIGS, ResourceType.GROUP, "*");
+          try (TestClient bob = bob(cluster);
+              TestClient admin = cluster.peer(cluster.other())) {
+            int stored = 0;
+            // The shorter values use up what the longer ones have left.
+            for (int length : List.of(30_000, 1_000, 1)) {
+              while (set(bob, "g" + stored, TTL, "0".repeat(length)) == Errors.NONE) {
+                stored++;
+              }
+            }
+            assertThat(stored).isPositive();
+            assertThat(set(bob, "g" + stored, TTL, "0")).isEqualTo(Errors.POLICY_VIOLATION);
+
+            assertThat(limitBob(admin)).isEqualTo(Errors.NONE);
+            assertThat(createUser(admin)).isEqualTo(Errors.NONE);
+            CreateAclsRequestData denial = Requests.allowing("User:bob", AclOperation.ALL);
+            denial
+                .creations()
+                .getFirst()
+                .setResourceType(ResourceType.GROUP.code())
+                .setResourceName("*")
+                .setPermissionType(AclPermissionType.DENY.code());
+            var denied = admin.call(ApiKeys.CREATE_ACLS, 3, denial, CreateAclsResponseData.class);
+            assertThat(denied.results().getFirst().errorCode()).isZero();
+            assertThat(set(bob, TTL, "0")).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
+          }
+        });
+  }
+
+  private static Errors limitBob(TestClient admin) throws IOException {
+    var entry = new AlterClientQuotasRequestData.EntryData();
+    entry
+        .entity()
+        .add(
+            new AlterClientQuotasRequestData.EntityData()
+                .setEntityType("user")
+                .setEntityName("bob"));
+    entry
+        .ops()
+        .add(new AlterClientQuotasRequestData.OpData().setKey("request_percentage").setValue(1));
+    var request = new AlterClientQuotasRequestData().setEntries(List.of(entry));
+    var response =
+        admin.call(ApiKeys.ALTER_CLIENT_QUOTAS, 1, request, AlterClientQuotasResponseData.class);
+    return Errors.forCode(response.entries().getFirst().errorCode());
+  }
+
+  private static Errors createUser(TestClient admin) throws IOException {
+    var carol =
+        new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion()
+            .setName("carol")
+            .setMechanism(ScramMechanism.SCRAM_SHA_256.type())
+            .setIterations(4096)
+            .setSalt(new byte[16])
+            .setSaltedPassword(new byte[32]);
+    var response =
+        admin.call(
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+            0,
+            new AlterUserScramCredentialsRequestData().setUpsertions(List.of(carol)),
+            AlterUserScramCredentialsResponseData.class);
+    return Errors.forCode(response.results().getFirst().errorCode());
   }
 
   @Test
