@@ -276,7 +276,10 @@ public final class NodeSurvey {
     if (isRunning) {
       return;
     }
-    mayLackRecords |= !log.isWhole();
+    // Several threads survey logs at once, so the flag is only ever set, never written back.
+    if (!log.isWhole()) {
+      mayLackRecords = true;
+    }
     if (plan.isOlderThan(planned, log.lastLeaderEpoch())) {
       findings.obstacle(NodeIdentities.OUTDATED);
     }
