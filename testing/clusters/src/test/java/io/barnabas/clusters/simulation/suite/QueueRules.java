@@ -107,7 +107,7 @@ final class QueueRules {
             "an aborted record is redriven",
             Mutation.replace(
                 "admin.queues.SourceRecords",
-                "letter.transaction().orElse(\"unknown\")",
+                "transaction.orElse(\"unknown\")",
                 "\"none\""),
             "transactions",
             "!committed jobs",
