@@ -237,7 +237,7 @@ public final class LogMove {
     log.setWritesBlocked(true);
     try {
       while (copy(log, STEP_BYTES) > 0) {
-        LOG.debug("The copy of {} gets the last records", id());
+        LOG.debug("Copying the last records of {}", id());
       }
       copy.flush();
       trimCopyToSource(log);
@@ -255,7 +255,8 @@ public final class LogMove {
       source.delete(id());
     } catch (IOException | RuntimeException e) {
       // The next restart sets the old files aside.
-      LOG.warn("{} is in {}, but its old files stay", id(), target.path(), e);
+      LOG.warn(
+          "{} has moved to {}, but its old files could not be deleted", id(), target.path(), e);
     }
   }
 

@@ -215,7 +215,8 @@ final class OpenLogs {
         lock.writeLock(),
         () -> {
           if (files.disk().exists(files.folders().folderOf(id))) {
-            throw new ForeignFilesException(files.folders().folderOf(id) + " is in the way");
+            throw new ForeignFilesException(
+                files.folders().folderOf(id) + " already exists, so the log cannot move there");
           }
           PartitionLog open = logs.get(id);
           return open == null

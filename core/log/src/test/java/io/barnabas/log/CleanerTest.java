@@ -52,7 +52,7 @@ class CleanerTest {
   }
 
   @Test
-  void aBatchThatCannotBeReadKeepsItsOwnLogFromBeingCompactedAlone() {
+  void anUnreadableBatchStopsCompactionOfItsOwnLogOnly() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(
             world.run(() -> {

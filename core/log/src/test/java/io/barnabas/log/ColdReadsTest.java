@@ -69,7 +69,7 @@ class ColdReadsTest {
   }
 
   @Test
-  void whatFailsFailsForWhoWaits() {
+  void aReadErrorReachesTheWaitingCaller() {
     run(() -> {
       try (LogDirectory logs = open(world)) {
         assertThatThrownBy(() ->
@@ -89,7 +89,7 @@ class ColdReadsTest {
   /** Else the waiting thread would take the error for a defect and end the process. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whatFindsNoMemoryFailsLikeADisk(boolean inMemory) {
+  void runningOutOfDirectMemoryIsAStorageError(boolean inMemory) {
     run(() -> {
       try (LogDirectory logs = open(world)) {
         assertThatThrownBy(() ->
@@ -107,7 +107,7 @@ class ColdReadsTest {
   }
 
   @Test
-  void whoComesTooLateReadsByHimself() {
+  void aReadAfterShutdownRunsOnTheCallersThread() {
     run(() -> {
       LogDirectory logs = open(world);
       logs.close();

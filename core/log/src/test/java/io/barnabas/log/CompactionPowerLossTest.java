@@ -45,7 +45,7 @@ class CompactionPowerLossTest {
 
   @ParameterizedTest
   @EnumSource(CrashMode.class)
-  void whatMustStayIsThereAfterAPowerLossAtAnyOperation(CrashMode mode) {
+  void retainedRecordsSurviveAPowerLossAtAnyOperation(CrashMode mode) {
     int operation = 0;
     while (crashesAt(operation, mode)) {
       operation++;

@@ -188,7 +188,7 @@ class CompactionTest {
   }
 
   @Test
-  void smallSegmentsAreMergedAndWhoReadsTheOldOnesGoesOn() {
+  void smallSegmentsAreMergedWithoutDisturbingTheirReaders() {
     run(world -> {
       try (LogDirectory logs = Compacted.open(world)) {
         PartitionLog log = Compacted.log(logs, ID, COMPACT);
@@ -321,7 +321,7 @@ class CompactionTest {
   }
 
   @Test
-  void whatWasAbortedGoesAndItsMarkerLater() {
+  void abortedRecordsAreRemovedBeforeTheirMarker() {
     LogConfig config = compacted("delete.retention.ms", "60000");
     run(world -> {
       try (LogDirectory logs = Compacted.open(world)) {

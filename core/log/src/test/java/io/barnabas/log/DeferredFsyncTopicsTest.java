@@ -34,7 +34,7 @@ class DeferredFsyncTopicsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whateverWasAcknowledgedAndIsLostIsOfATopicThatIsKnown(boolean fromTheStart) {
+  void onlyListedTopicsLoseAcknowledgedRecords(boolean fromTheStart) {
     int lost = 0;
     long operation = 0;
     while (true) {
@@ -85,7 +85,7 @@ class DeferredFsyncTopicsTest {
   }
 
   @Test
-  void whatIsFsyncedOrDeletedIsForgotten() {
+  void fsyncedOrDeletedTopicsLeaveTheList() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     TopicIdPartition second = new TopicIdPartition(ID.topicId(), 1, ID.topic());
     TopicIdPartition other = new TopicIdPartition(new Uuid(5, 6), 0, "other");

@@ -99,7 +99,7 @@ class FlushTest {
   }
 
   @Test
-  void whatIsNotFlushedByNumberIsFlushedInTime() {
+  void flushMsFlushesRecordsBelowFlushMessages() {
     run(() -> {
       try (LogDirectory logs = open(world)) {
         PartitionLog log =
@@ -120,7 +120,7 @@ class FlushTest {
   }
 
   @Test
-  void failedFsyncFailsTheDirectoryAndTellsWhoWaits() {
+  void failedFsyncFailsTheDirectoryAndReleasesWaiters() {
     run(() -> {
       LogDirectory logs = openWithoutJournal(world);
       PartitionLog log = flushedLog(logs);
@@ -216,7 +216,7 @@ class FlushTest {
   }
 
   @Test
-  void housekeepingThatFailsFailsTheDirectoryAndTellsWhoWaits() {
+  void failedHousekeepingFailsTheDirectoryAndReleasesWaiters() {
     run(() -> {
       LogDirectory logs = open(world);
       PartitionLog log = flushedLog(logs, "segment.bytes", "200");
@@ -253,7 +253,7 @@ class FlushTest {
   }
 
   @Test
-  void aFailedWriteToTheJournalFailsTheDirectoryAndTellsWhoWaits() {
+  void aFailedJournalWriteFailsTheDirectoryAndReleasesWaiters() {
     run(() -> {
       LogDirectory logs = open(world);
       PartitionLog log = flushedLog(logs);
@@ -273,7 +273,7 @@ class FlushTest {
 
   /** Else it would wait until as many records are written again, perhaps for ever. */
   @Test
-  void whoComesToWaitForWhatWasJustTruncatedIsTold() {
+  void aWaiterForJustTruncatedRecordsIsReleased() {
     run(() -> {
       try (LogDirectory logs = open(world)) {
         PartitionLog log = flushedLog(logs);

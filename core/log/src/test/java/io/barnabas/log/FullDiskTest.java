@@ -215,7 +215,7 @@ class FullDiskTest {
    * Compaction removes its copy again if the copy has no space. New records do not wait for that.
    */
   @Test
-  void whatIsCompactedLeavesTheRestToNewRecords() {
+  void compactionLeavesTheLastFreeSpaceToNewRecords() {
     run(world -> {
       try (LogDirectory logs = Compacted.open(world)) {
         LogConfig config = config("segment.bytes", "230", "cleanup.policy", "compact");

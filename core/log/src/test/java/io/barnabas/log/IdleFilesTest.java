@@ -64,7 +64,7 @@ class IdleFilesTest {
   }
 
   @Test
-  void whatIsNotFsyncedKeepsItsFileOpen() {
+  void anUnsyncedSegmentKeepsItsFileOpen() {
     run(logs -> {
       PartitionLog log =
           logs.openOrCreate(ID, config("flush.messages", Long.toString(Long.MAX_VALUE)));
@@ -96,7 +96,7 @@ class IdleFilesTest {
   }
 
   @Test
-  void whoReadsKeepsItsFile() {
+  void aReaderKeepsItsFileOpen() {
     run(logs -> {
       PartitionLog log = logs.openOrCreate(ID, config("file.delete.delay.ms", "0"));
       fill(log, 3);

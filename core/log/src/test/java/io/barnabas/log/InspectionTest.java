@@ -86,7 +86,7 @@ class InspectionTest {
   }
 
   @Test
-  void whatTheLogWritesIsSound() {
+  void filesWrittenByTheLogPassInspection() {
     run(machine -> {
       write(machine);
       List<Corruption> damages = new ArrayList<>();

@@ -253,7 +253,7 @@ class JournalFaultsTest {
   }
 
   @Test
-  void aReplayMakesNoSegmentWhoseForerunnersAreAllGone() throws IOException {
+  void aReplayRecreatesNoSegmentIfAllEarlierOnesAreGone() throws IOException {
     LogConfig small = loseTheSecondSegment();
     assertThat(disk.exists(Samples.log(1))).isFalse();
     disk.delete(Samples.log(0));

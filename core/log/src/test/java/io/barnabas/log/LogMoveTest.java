@@ -223,7 +223,7 @@ class LogMoveTest {
 
   /** The log then has records below the start of the copy. */
   @Test
-  void aLogThatIsBegunAnewFurtherDownArrivesWhole() {
+  void aLogRestartedAtALowerOffsetIsMovedCompletely() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(() -> {
@@ -368,7 +368,7 @@ class LogMoveTest {
 
   /** Such a transaction would never end, and consumers of committed records would wait for ever. */
   @Test
-  void aTransactionFromBeforeTheLogWasBegunAnewIsNotOpenAfterTheMove() {
+  void aTransactionFromBeforeAFullTruncationIsNotOpenAfterTheMove() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(() -> {
@@ -403,7 +403,7 @@ class LogMoveTest {
 
   /** Compaction may have removed the tombstone of a key that the copy still has. */
   @Test
-  void theCopyOfACompactedLogBeginsAnewAfterAStart() {
+  void theCopyOfACompactedLogStartsOverAfterARestart() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     LogConfig compacted = LogConfig.of(Map.of("cleanup.policy", "compact"));
     RunEnd end =

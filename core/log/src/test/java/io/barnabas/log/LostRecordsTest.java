@@ -220,7 +220,7 @@ class LostRecordsTest {
   /** No checkpoint has these records. A wrong offset or epoch must not enter the log. */
   @ParameterizedTest
   @CsvSource({"8, 1, 5", "8, 1, 14", "8, 0, 5", "0, 1, 72"})
-  void whatMayBeTornIsSetAside(long base, int batch, int position) throws IOException {
+  void aPossiblyTornTailIsSetAside(long base, int batch, int position) throws IOException {
     written(Stop.SUDDEN);
     disk.corrupt(log(base), (long) batch * BATCH_BYTES + position, 1);
     int good = (int) base + batch;

@@ -441,7 +441,7 @@ class RecoveryTest {
   }
 
   @Test
-  void folderThatDoesNotSayWhoseItIsIsLeftAlone() {
+  void aFolderWithoutATopicIdIsLeftAlone() {
     closedLog();
     run(world -> {
       overwrite(world, DIRECTORY.resolve("recovery-point-offset-checkpoint"), "0\n0\n");

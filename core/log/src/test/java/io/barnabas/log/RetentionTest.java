@@ -246,7 +246,7 @@ class RetentionTest {
   }
 
   @Test
-  void whatIsBeingReadStaysReadable() {
+  void batchesBeingReadStayReadableDuringRetention() {
     LogConfig config = fourASegment("retention.ms", "-1");
     AtomicInteger read = new AtomicInteger();
     RunEnd end =

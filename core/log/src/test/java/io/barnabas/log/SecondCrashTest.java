@@ -68,7 +68,7 @@ class SecondCrashTest {
 
   /** Before the second start nothing has fsynced the folder of the log's file. */
   @Test
-  void whatIsFlushedAfterAKillSurvivesAPowerLoss() {
+  void recordsFlushedAfterAKillSurviveAPowerLoss() {
     for (long operation = 0; operation < 20; operation++) {
       SimulatedDisk fresh = new SimulatedDisk(1L << 30);
       fresh.crashAtOperation(operation, CrashMode.KEEP_ALL);

@@ -60,7 +60,7 @@ class TooManyFilesTest {
   }
 
   @Test
-  void whatHasToOpenOneIsRefused() {
+  void operationsThatMustOpenAFileAreRefused() {
     TopicIdPartition other = new TopicIdPartition(ID.topicId(), 1, ID.topic());
     run((logs, log) -> {
       fill(log, 4);
@@ -112,7 +112,7 @@ class TooManyFilesTest {
   }
 
   @Test
-  void whatIsDeletedMeanwhileIsGoneLater() {
+  void aDeletionCompletesOnceFilesCanBeOpened() {
     TopicIdPartition other = new TopicIdPartition(new Uuid(5, 6), 0, "other");
     run((logs, log) -> {
       fill(logs.openOrCreate(other, config()), 1);
@@ -159,7 +159,7 @@ class TooManyFilesTest {
   }
 
   @Test
-  void whatIsKeptForAFullDiskStays() {
+  void theReservedSpaceIsNotReleased() {
     run((logs, log) -> {
       fill(log, 4);
       sleepSeconds(100);

@@ -129,7 +129,7 @@ class TransactionsTest {
   }
 
   @Test
-  void whatIsKnownOfTransactionsOutlivesStartsAndTruncations() {
+  void transactionStateSurvivesRestartsAndTruncations() {
     withLog(log -> {
       for (int i = 0; i < 9; i++) {
         write(log, i, 0, 0);

@@ -78,12 +78,12 @@ class TruncationTest {
   }
 
   @Test
-  void whatItLeavesSurvivesAPowerLoss() {
+  void theRemainingRecordsSurviveAPowerLoss() {
     cut((logs, log) -> {}, 5);
   }
 
   @Test
-  void whatTheCheckpointSaysIsThere() {
+  void theRemainingRecordsSurviveAfterACheckpoint() {
     cut((logs, log) -> logs.services().checkpoint(), 5);
   }
 

@@ -67,7 +67,7 @@ class VerificationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 1_000_000})
-  void whatIsSoundIsFoundSoWhileItGrows(int step) {
+  void anIntactLogPassesVerificationWhileItGrows(int step) {
     run(machine -> {
       try (LogDirectory logs = open(machine)) {
         PartitionLog log = logs.openOrCreate(ID, CONFIG);
@@ -128,7 +128,7 @@ class VerificationTest {
 
   /** The scrubber skips a closed log, and does not keep it in memory. */
   @Test
-  void whatIsClosedIsReadNoMore() {
+  void aClosedLogIsNoLongerScrubbed() {
     run(machine -> {
       try (LogDirectory logs = open(machine)) {
         PartitionLog log = logs.openOrCreate(ID, CONFIG);
@@ -145,7 +145,7 @@ class VerificationTest {
   }
 
   @Test
-  void aDamagedLogTakesAndGivesNothingAndWhoWaitsIsTold() {
+  void aCorruptLogRefusesAppendsAndReadsAndReleasesWaiters() {
     run(machine -> {
       try (LogDirectory logs = open(machine)) {
         List<TopicIdPartition> heard = new ArrayList<>();
@@ -174,7 +174,7 @@ class VerificationTest {
   }
 
   @Test
-  void whatNobodyReadsIsReadFromTimeToTime() {
+  void unreadRecordsAreScrubbedPeriodically() {
     run(machine -> {
       LogDirectoryOptions hourly =
           new LogDirectoryOptions(
@@ -230,7 +230,7 @@ class VerificationTest {
   }
 
   @Test
-  void whatWasDamagedIsOpenedOnlyIfAllOfItIsGood() {
+  void aCorruptLogIsReopenedOnlyIfAllBatchesAreValid() {
     run(machine -> {
       try (LogDirectory logs = open(machine)) {
         fill(logs.openOrCreate(ID, CONFIG), RECORDS);

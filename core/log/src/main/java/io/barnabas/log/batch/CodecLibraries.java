@@ -59,7 +59,7 @@ public final class CodecLibraries {
     }
     String folder = found.get().toAbsolutePath().toString();
     unset.forEach(name -> System.setProperty(name, folder));
-    LOG.info("The libraries of snappy and zstd go to {}, as {} takes none", folder, usual);
+    LOG.info("The snappy and zstd libraries go to {}, because {} cannot hold them", folder, usual);
   }
 
   /**

@@ -63,7 +63,9 @@ public final class DeferredFsyncTopics {
           parseEntry(entry[0]);
         }
       } catch (MalformedFileException | IllegalArgumentException e) {
-        LOG.warn("After a crash every topic may lack records here: {}", e.getMessage());
+        LOG.warn(
+            "The list of topics with deferred fsync is corrupt, so all topics count as listed: {}",
+            e.getMessage());
         all = true;
         isComplete = false;
       }

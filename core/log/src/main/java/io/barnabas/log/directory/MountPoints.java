@@ -161,7 +161,7 @@ public final class MountPoints {
         disk.delete(directory.resolve(ACCEPTANCE));
         noted.put(absolute(directory), disk.mountPoint(directory));
       } catch (IOException e) {
-        LOG.warn("The mount point of {} is not noted: {}", directory, e.getMessage());
+        LOG.warn("The mount point of {} could not be recorded: {}", directory, e.getMessage());
       }
     }
     List<String> entries =

@@ -132,7 +132,7 @@ public final class PartitionFolders {
               new StoredPartition(
                   new TopicIdPartition(topicId, partition, matcher.group(1)), folder));
         } catch (MalformedFileException | NumberFormatException e) {
-          LOG.error("{} is left alone: {}", folder, e.getMessage());
+          LOG.error("{} is ignored and not changed: {}", folder, e.getMessage());
         }
       }
     }
@@ -241,7 +241,7 @@ public final class PartitionFolders {
       Uuid owner = readTopicId(folder);
       return owner.equals(topicId) || differsInOneCharacter(owner, topicId);
     } catch (MalformedFileException e) {
-      LOG.warn("{} is taken for a folder of topic {}: {}", folder, topicId, e.getMessage());
+      LOG.warn("{} is assumed to belong to topic {}: {}", folder, topicId, e.getMessage());
       return true;
     }
   }
@@ -284,7 +284,7 @@ public final class PartitionFolders {
         LOG.info("{} was empty, and is removed", folder);
       }
     } catch (IOException e) {
-      LOG.warn("{} is left alone: {}", folder, e.getMessage());
+      LOG.warn("{} is ignored and not changed: {}", folder, e.getMessage());
     }
   }
 

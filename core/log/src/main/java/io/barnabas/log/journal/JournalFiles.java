@@ -204,7 +204,8 @@ final class JournalFiles {
         mark.clear();
       }
     } catch (NotWrittenException | DiskFullException | TooManyFilesException e) {
-      LOG.warn("The removal of the journal in {} is not noted: {}", directory, e.getMessage());
+      LOG.warn(
+          "The removal of the journal in {} could not be recorded: {}", directory, e.getMessage());
       disk.delete(checkpoint);
       disk.fsyncDirectory(directory);
     }

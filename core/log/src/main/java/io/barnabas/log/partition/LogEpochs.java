@@ -143,7 +143,8 @@ public final class LogEpochs {
    */
   void checkEpoch(int epoch) {
     if (areWritesBlocked) {
-      throw new NotLeaderOrFollowerException(log.id.topicPartition() + " changes its directory");
+      throw new NotLeaderOrFollowerException(
+          log.id.topicPartition() + " is moving to another data directory");
     }
     if (epoch < leaderEpoch) {
       throw new NotLeaderOrFollowerException(

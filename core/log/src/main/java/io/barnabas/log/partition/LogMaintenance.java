@@ -266,7 +266,7 @@ public final class LogMaintenance {
         producers.saveLastSeenTimes();
       }
     } catch (NotWrittenException e) {
-      LOG.warn("The next recovery has more to read: {}", e.getMessage());
+      LOG.warn("Indexes were not written, so the next startup is slower: {}", e.getMessage());
     } catch (IOException e) {
       log.directory.fail(e);
     } finally {

@@ -295,7 +295,7 @@ public final class LogProducers {
     try {
       times.write(log.disk, log.folder);
     } catch (NotWrittenException e) {
-      LOG.warn("A restart would keep the producers for longer: {}", e.getMessage());
+      LOG.warn("Producer times were not saved, so producers may expire later: {}", e.getMessage());
     }
   }
 }

@@ -23,7 +23,7 @@ class DecompressionTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatRepeatsMostIsUnpacked(CompressionType type) throws IOException {
+  void maximallyCompressibleDataIsDecompressed(CompressionType type) throws IOException {
     byte[] same = new byte[MANY];
     ByteBufferOutputStream packed = new ByteBufferOutputStream(MANY);
     try (OutputStream out = Compression.of(type).build().wrapForOutput(packed, (byte) 2)) {

@@ -21,7 +21,7 @@ class SegmentFileTest {
 
   /** Writes and the closing of idle files meet at any moment. */
   @Test
-  void whatIsNotFsyncedIsNotClosed() throws IOException {
+  void anUnsyncedFileIsNotClosed() throws IOException {
     World world = RealWorld.create();
     SimulatedDisk disk = new SimulatedDisk(1L << 30);
     Path folder = Path.of("/data");
