@@ -115,7 +115,7 @@ class TaskFaultsTest {
       for (int id : List.of(0, 2)) {
         terminal.await(0, EXPLAIN);
         TaskStatus status = cluster.faults(id).world().tasks().of(BALANCER);
-        status.began("a \u001b[2J subject", 0);
+        status.recordAttemptStart("a \u001b[2J subject", 0);
         String what = "On node %s, the task that %s fails.".formatted(id, BALANCER.duty());
 
         terminal.await(3, EXPLAIN, what, "An attempt does not end.");

@@ -46,11 +46,11 @@ public final class AuthorizedOperations {
   private AuthorizedOperations() {}
 
   public static int onTopic(Access access, String topic) {
-    return bits(access, ON_TOPIC, ResourceType.TOPIC, topic);
+    return allowedOperationBits(access, ON_TOPIC, ResourceType.TOPIC, topic);
   }
 
   public static int onGroup(Access access, String group) {
-    return bits(access, ON_GROUP, ResourceType.GROUP, group);
+    return allowedOperationBits(access, ON_GROUP, ResourceType.GROUP, group);
   }
 
   /**
@@ -59,11 +59,11 @@ public final class AuthorizedOperations {
    */
   public static int onCluster(Access access) {
     return access.allowsOnCluster(AclOperation.DESCRIBE)
-        ? bits(access, ON_CLUSTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+        ? allowedOperationBits(access, ON_CLUSTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
         : 0;
   }
 
-  private static int bits(
+  private static int allowedOperationBits(
       Access access, List<AclOperation> operations, ResourceType type, String name) {
     int bits = 0;
     for (AclOperation operation : operations) {

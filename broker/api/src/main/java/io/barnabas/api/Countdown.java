@@ -16,9 +16,9 @@ public final class Countdown {
    * The timeout for requests that specify 0 or less. Kafka writes to the page cache and can respond
    * at once, but this node must wait for an fsync.
    */
-  private static final int WITHOUT_TIME_MS = 1_000;
+  private static final int DEFAULT_TIMEOUT_MS = 1_000;
 
-  private final Runnable end;
+  private final Runnable runActionOnce;
   private final AtomicBoolean ended = new AtomicBoolean();
 
   /**
@@ -29,19 +29,19 @@ public final class Countdown {
 
   private volatile Clock.@Nullable Timer timer;
 
-  public Countdown(Runnable end) {
-    this.end = end;
+  public Countdown(Runnable runActionOnce) {
+    this.runActionOnce = runActionOnce;
   }
 
   /** Adds one event to wait for. Must be called before {@link #start}. */
-  public void add() {
+  public void expectEvent() {
     pending.incrementAndGet();
   }
 
   /** Records that one awaited event has happened, and runs the action if it was the last. */
-  public void done() {
+  public void eventHappened() {
     if (pending.decrementAndGet() == 0) {
-      end();
+      runActionOnce();
     }
   }
 
@@ -53,25 +53,27 @@ public final class Countdown {
   /**
    * Declares that all events have been added. Runs the action at once if none is outstanding, and
    * otherwise starts the timeout.
-   * @param timeoutMs zero or less is replaced by {@link #WITHOUT_TIME_MS}
+   *
+   * @param timeoutMs zero or less is replaced by {@link #DEFAULT_TIMEOUT_MS}
    */
   public void start(Clock clock, int timeoutMs) {
     if (pending.decrementAndGet() == 0) {
-      end();
+      runActionOnce();
       return;
     }
     timer =
         clock.schedule(
-            TimeUnit.MILLISECONDS.toNanos(timeoutMs > 0 ? timeoutMs : WITHOUT_TIME_MS), this::end);
+            TimeUnit.MILLISECONDS.toNanos(timeoutMs > 0 ? timeoutMs : DEFAULT_TIMEOUT_MS),
+            this::runActionOnce);
     if (ended.get()) {
       cancelTimer();
     }
   }
 
-  private void end() {
+  private void runActionOnce() {
     if (ended.compareAndSet(false, true)) {
       cancelTimer();
-      end.run();
+      runActionOnce.run();
     }
   }
 

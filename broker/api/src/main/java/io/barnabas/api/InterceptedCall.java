@@ -11,6 +11,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Wraps a call so that an interceptor can inspect or change the response.
+ *
  * @param completing receives the response from {@link #respond}, and must send it
  * @param completingHere receives the response from {@link #respondHere}, and must send it
  * @param waiting is told the nanoseconds for which the handler has waited
@@ -26,7 +27,7 @@ public record InterceptedCall(
   }
 
   /** Wraps a call only to observe how long its handler waits. The response passes unchanged. */
-  public static InterceptedCall hearingWaits(Call call, LongConsumer waiting) {
+  public static InterceptedCall observingWaits(Call call, LongConsumer waiting) {
     return new InterceptedCall(call, call::respond, call::respondHere, waiting);
   }
 

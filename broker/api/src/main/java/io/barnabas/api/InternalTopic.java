@@ -7,16 +7,17 @@ import java.util.function.ToIntFunction;
 
 /**
  * Describes how a feature's internal topic is created.
+ *
  * @param replicationFactor computes the factor from the cluster metadata at the time of creation
- * @param isInTheWay tells whether an earlier release created the topic with the defaults for client
- * topics, so that it must be deleted and created again
+ * @param mustBeRecreated tells whether an earlier release created the topic with the defaults for
+ *     client topics, so that it must be deleted and created again
  */
 public record InternalTopic(
     String name,
     int partitions,
     ToIntFunction<ClusterImage> replicationFactor,
     Map<String, String> configs,
-    Predicate<ClusterImage> isInTheWay) {
+    Predicate<ClusterImage> mustBeRecreated) {
 
   public InternalTopic {
     configs = Map.copyOf(configs);

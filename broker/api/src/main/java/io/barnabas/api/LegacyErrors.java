@@ -15,7 +15,7 @@ public final class LegacyErrors {
    * Returns the error itself if clients of this API version know it, and otherwise an older error
    * that makes them look up the leader again.
    */
-  public static Errors of(ApiKeys api, short version, Errors error) {
+  public static Errors translateForVersion(ApiKeys api, short version, Errors error) {
     return switch (error) {
       case KAFKA_STORAGE_ERROR ->
           version < firstWithStorageError(api) ? Errors.NOT_LEADER_OR_FOLLOWER : error;

@@ -59,15 +59,15 @@ public final class TaskReports {
         task.subjectsAreGroups()
             && !access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, failure.subject());
     return new TasksReport.Failure(
-        isOfHiddenGroup ? HIDDEN : shown(failure.subject(), access),
+        isOfHiddenGroup ? HIDDEN : hideForbiddenTopics(failure.subject(), access),
         isOfHiddenGroup
             ? "The reason needs DESCRIBE on the group."
-            : shown(failure.reason(), access),
+            : hideForbiddenTopics(failure.reason(), access),
         failure.ageMs(),
         failure.hasLasted());
   }
 
-  private static String shown(String text, Access access) {
+  private static String hideForbiddenTopics(String text, Access access) {
     return Printable.line(
         PARTITION
             .matcher(text)

@@ -109,7 +109,7 @@ final class LoadReports implements AutoCloseable {
   private boolean isGranted(int broker, DescribeLogDirsResponseData response) {
     String subject = "broker " + broker;
     if (response.errorCode() != Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
-      status.isNotDue(subject);
+      status.markNotDue(subject);
       return response.errorCode() == 0;
     }
     status.failed(

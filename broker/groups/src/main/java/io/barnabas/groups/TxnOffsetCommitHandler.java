@@ -146,7 +146,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
               if (error == Errors.NONE) {
                 commit(call, request, guard);
               } else {
-                refuse(call, request, Errors.forException(told.reason(error)));
+                refuse(call, request, Errors.forException(told.toClientException(error)));
               }
             });
   }

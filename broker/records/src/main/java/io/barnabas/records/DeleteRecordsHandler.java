@@ -89,7 +89,8 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
     for (DeleteRecordsTopicResult topic : response.topics()) {
       for (DeleteRecordsPartitionResult partition : topic.partitions()) {
         Errors error = Errors.forCode(partition.errorCode());
-        partition.setErrorCode(LegacyErrors.of(ApiKeys.DELETE_RECORDS, version, error).code());
+        partition.setErrorCode(
+            LegacyErrors.translateForVersion(ApiKeys.DELETE_RECORDS, version, error).code());
       }
     }
   }
@@ -123,14 +124,14 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
       return Optional.empty();
     }
     Deleting wait = new Deleting(result);
-    countdown.add();
+    countdown.expectEvent();
     var _ =
         lowWatermark.whenComplete((offset, failure) -> {
           wait.outcome =
               failure == null
                   ? new Outcome(Errors.NONE, offset)
                   : new Outcome(error(failure), UNKNOWN);
-          countdown.done();
+          countdown.eventHappened();
         });
     return Optional.of(wait);
   }

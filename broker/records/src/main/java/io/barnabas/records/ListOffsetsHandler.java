@@ -183,7 +183,8 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
 
   private static ListOffsetsPartitionResponse refuse(
       ListOffsetsPartitionResponse response, Errors error, short version) {
-    return response.setErrorCode(LegacyErrors.of(ApiKeys.LIST_OFFSETS, version, error).code());
+    return response.setErrorCode(
+        LegacyErrors.translateForVersion(ApiKeys.LIST_OFFSETS, version, error).code());
   }
 
   private static boolean knows(long timestamp, short version) {

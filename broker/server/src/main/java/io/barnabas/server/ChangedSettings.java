@@ -38,7 +38,7 @@ final class ChangedSettings {
     this.server = server;
     known = settings.atStart();
     hosts = lifecycle.add("The names of hosts", new NamedHosts(world, server::limitArrivals));
-    hosts.limit(ConnectionSettings.arrivals(known));
+    hosts.setLimits(ConnectionSettings.newConnectionLimits(known));
   }
 
   @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
@@ -46,7 +46,8 @@ final class ChangedSettings {
     NodeSettings now = settings.asOf(image);
     if (now != known || image.security().quotas() != knownSecurity.quotas()) {
       knownSecurity = image.security();
-      hosts.limit(HostRates.of(knownSecurity).addTo(ConnectionSettings.arrivals(now)));
+      hosts.setLimits(
+          HostRates.of(knownSecurity).addTo(ConnectionSettings.newConnectionLimits(now)));
     }
     if (now != known) {
       known = now;

@@ -40,6 +40,7 @@ public final class ClusterRecovery implements AutoCloseable {
 
   /**
    * The state of another controller of the cluster.
+   *
    * @param hasMetadata whether it is running and may have cluster metadata
    * @param waits whether it is running with an empty metadata directory
    */
@@ -53,11 +54,12 @@ public final class ClusterRecovery implements AutoCloseable {
   /**
    * Describes this node's metadata and the other controllers, so that an operator can choose the
    * node to recover from.
+   *
    * @param lastEpoch the epoch of this node's last metadata entry. The node with the highest epoch
-   * has the newest metadata
+   *     has the newest metadata
    * @param lastEntry the index of that entry, which decides between nodes with the same epoch
    * @param elsewhere the partitions without an in-sync replica on this node. They have no leader
-   * until a broker with one returns, or until all those brokers are known to be lost
+   *     until a broker with one returns, or until all those brokers are known to be lost
    */
   public record Report(
       String clusterId,
@@ -83,8 +85,9 @@ public final class ClusterRecovery implements AutoCloseable {
   /**
    * Locks and reads the node's metadata directory, and probes the other controllers. Changes
    * nothing.
+   *
    * @throws StartupException if the cluster cannot be recovered from this node; the message is for
-   * the operator
+   *     the operator
    */
   public static ClusterRecovery open(World world, NodeSettings settings) throws StartupException {
     Path directory = settings.metadataLogDir();
@@ -113,7 +116,7 @@ public final class ClusterRecovery implements AutoCloseable {
                       "The node that uses %s still runs: stop it first.".formatted(directory)));
       boolean opened = false;
       try {
-        ClusterRecovery recovery = look(world, settings, directory, lock);
+        ClusterRecovery recovery = inspectMetadata(world, settings, directory, lock);
         opened = true;
         return recovery;
       } finally {
@@ -126,7 +129,7 @@ public final class ClusterRecovery implements AutoCloseable {
     }
   }
 
-  private static ClusterRecovery look(
+  private static ClusterRecovery inspectMetadata(
       World world, NodeSettings settings, Path directory, Closeable lock)
       throws IOException, ForeignDirectoryException, SettingsException, StartupException {
     StartupException nothing =
@@ -165,11 +168,11 @@ public final class ClusterRecovery implements AutoCloseable {
             quorum.lastEntry(),
             image.topics().size(),
             image.topics().values().stream().mapToInt(topic -> topic.partitions().size()).sum(),
-            elsewhere(image, settings.nodeId()),
+            partitionsWithoutLocalReplica(image, settings.nodeId()),
             others));
   }
 
-  private static List<String> elsewhere(ClusterImage image, int nodeId) {
+  private static List<String> partitionsWithoutLocalReplica(ClusterImage image, int nodeId) {
     List<String> elsewhere = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {
       topic
@@ -205,6 +208,7 @@ public final class ClusterRecovery implements AutoCloseable {
   /**
    * Re-bootstraps the quorum with this node's metadata. The other controllers join it when they
    * start, whatever their disks contain. A crash during this call changes nothing.
+   *
    * @return the sequence number of the new bootstrap
    * @throws StartupException if another controller with metadata is running, or if the disk fails
    */

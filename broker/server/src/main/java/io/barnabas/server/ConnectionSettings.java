@@ -142,7 +142,7 @@ final class ConnectionSettings {
    * Returns the limits on new connections from the settings, without the quotas for IP addresses.
    * Host names are left unresolved, because a lookup may be slow.
    */
-  static ConnectionRateLimits arrivals(NodeSettings settings) {
+  static ConnectionRateLimits newConnectionLimits(NodeSettings settings) {
     Map<String, ConnectionRateLimits.OfListener> ofListeners = new HashMap<>();
     for (ListenerAddress listener : settings.listeners()) {
       ofListeners.put(

@@ -31,11 +31,11 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
               ? quorums.join(world, settings, data.metadata(), data.orphans().orElseThrow())
               : quorums.open(world, settings, data.metadata());
     } catch (IOException e) {
-      throw ofQuorum(e);
+      throw toStartupException(e);
     }
     boolean belongs = false;
     try {
-      data.belongTo(opened.clusterId());
+      data.assignToCluster(opened.clusterId());
       belongs = true;
       return opened;
     } finally {
@@ -49,7 +49,7 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
    * Returns the metadata records that this node writes first when it becomes the active controller:
    * initial security entries, and cluster-wide topic defaults.
    */
-  private List<MetadataRecord> firstDecisions(ClusterImage image) {
+  private List<MetadataRecord> activationRecords(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>(security.initialRecords(image));
     if (settings.cluster().hasQuorum()) {
       records.addAll(TopicDefaultSettings.ofCluster(settings, image));
@@ -93,13 +93,13 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
                 return image ->
                     Stream.concat(
                             (repairs.isEmpty() ? skippedProducerIds(image) : repairs).stream(),
-                            firstDecisions(image).stream())
+                            activationRecords(image).stream())
                         .toList();
               },
               cause ->
                   onFailure.accept("The cluster's metadata log has failed: " + cause.getMessage()));
     } catch (IOException e) {
-      throw ofQuorum(e);
+      throw toStartupException(e);
     }
     if (!repairs.isEmpty()) {
       awaitFirstEntry(controller);
@@ -126,7 +126,7 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
    * failure. Disk errors, and all errors of a standalone node, are rethrown for the caller to
    * explain.
    */
-  private StartupException ofQuorum(IOException failure) throws IOException {
+  private StartupException toStartupException(IOException failure) throws IOException {
     if (!settings.cluster().hasQuorum() || failure instanceof FileSystemException) {
       throw failure;
     }

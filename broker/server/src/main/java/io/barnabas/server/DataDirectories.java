@@ -50,13 +50,14 @@ final class DataDirectories {
 
   /**
    * Locks and checks the directories. An unusable data directory is left out if others are usable.
+   *
    * @param lifecycle closes the directories when the node stops
    * @param hasMetadataOnDisk whether the quorum stores its state in the metadata directory; false
-   * only in tests
+   *     only in tests
    * @param onFatalFailure gets a sentence for the operator when the metadata directory or all data
-   * directories have failed
+   *     directories have failed
    * @throws StartupException if no directory is usable, or if one is in use or cannot belong to
-   * this node
+   *     this node
    * @throws SettingsException if a directory belongs to another node or cluster
    */
   DataDirectories(
@@ -76,7 +77,7 @@ final class DataDirectories {
     if (settings.logDirs().contains(metadata)) {
       open(metadata);
     } else {
-      lifecycle.add("The directory of the metadata", hold(metadata));
+      lifecycle.add("The directory of the metadata", lockDirectory(metadata));
     }
     identities.put(metadata, identify(metadata));
     if (found.orphans().isEmpty()) {
@@ -95,10 +96,11 @@ final class DataDirectories {
     }
     found.mountPoints().recordMountPoints(identities.keySet());
     List<LogDirectory> all = List.copyOf(opened.values());
-    opened.forEach((path, directory) -> directory.onFailure(cause -> failed(path, cause, all)));
+    opened.forEach(
+        (path, directory) -> directory.onFailure(cause -> onDirectoryFailure(path, cause, all)));
   }
 
-  private void failed(Path path, IOException cause, List<LogDirectory> all) {
+  private void onDirectoryFailure(Path path, IOException cause, List<LogDirectory> all) {
     String sentence =
         "The data directory %s has failed: %s".formatted(path, DiskErrors.reason(cause));
     if (path.equals(metadata) || all.stream().allMatch(each -> each.failure().isPresent())) {
@@ -139,7 +141,7 @@ final class DataDirectories {
     }
   }
 
-  private Closeable hold(Path path) throws StartupException {
+  private Closeable lockDirectory(Path path) throws StartupException {
     try {
       world.disk().createDirectories(path);
       return world.disk().tryLock(path.resolve(".lock")).orElseThrow(() -> inUse(path));
@@ -184,9 +186,10 @@ final class DataDirectories {
   /**
    * Opens the directories that were left untouched until the cluster was known, and writes the
    * cluster ID into each directory that lacks it.
+   *
    * @throws SettingsException if a directory belongs to another cluster
    */
-  void belongTo(String cluster) throws IOException, SettingsException, StartupException {
+  void assignToCluster(String cluster) throws IOException, SettingsException, StartupException {
     if (found.orphans().isPresent()) {
       openOthers();
     }
@@ -201,7 +204,7 @@ final class DataDirectories {
 
   /**
    * Returns the usable directories of log.dirs, in their configured order. Must be called after
-   * {@link #belongTo}.
+   * {@link #assignToCluster}.
    */
   LogDirectories logs() {
     Map<Uuid, LogDirectory> byId = new LinkedHashMap<>();
@@ -219,6 +222,7 @@ final class DataDirectories {
    * topics. That happens if all dedicated controllers restart on empty directories with {@code
    * cluster.id} set, and the broker would then set all its partitions aside. On a standalone node,
    * checks for corrupt directory IDs instead.
+   *
    * @param image contains everything that the cluster committed before this startup
    */
   void checkAgainst(ClusterImage image) throws IOException, StartupException {
@@ -277,7 +281,7 @@ final class DataDirectories {
   }
 
   /** Logs for each data directory whether it is new, was shut down cleanly, or needs recovery. */
-  void logHowTheyWereLeft() {
+  void logShutdownStates() {
     opened.forEach((path, directory) ->
         LOG.info(
             "The data directory {} {}",

@@ -61,7 +61,7 @@ final class MissingVoters implements AutoCloseable {
   }
 
   /** Records whether the quorum currently has a leader. Called at each change of leadership. */
-  void heard(Leadership leadership) {
+  void onLeadershipChange(Leadership leadership) {
     leaderless = leadership.leaderId().isEmpty();
   }
 
@@ -71,13 +71,13 @@ final class MissingVoters implements AutoCloseable {
     while (signal.sleepUnlessClosed(PAUSE_NANOS)) {
       boolean now = leaderless;
       if (now && wasLeaderless) {
-        tell();
+        logUnreachableVoters();
       }
       wasLeaderless = now;
     }
   }
 
-  private void tell() {
+  private void logUnreachableVoters() {
     List<String> missing =
         others.entrySet().stream()
             .filter(other -> !isReachable(other.getValue()))

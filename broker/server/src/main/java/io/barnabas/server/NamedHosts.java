@@ -46,6 +46,7 @@ final class NamedHosts implements AutoCloseable {
 
   /**
    * Creates a resolver without any limits.
+   *
    * @param target receives the limits, with resolved addresses added for the names; must not block
    */
   NamedHosts(World world, Consumer<ConnectionRateLimits> target) {
@@ -58,23 +59,23 @@ final class NamedHosts implements AutoCloseable {
    * Sets new connection limits. They are passed to the target at once, and again whenever one of
    * their host names is resolved. Never blocks.
    */
-  void limit(ConnectionRateLimits next) {
+  void setLimits(ConnectionRateLimits next) {
     monitor.lock();
     try {
       limits = next;
       found.keySet().retainAll(next.ofHosts().mostOf().keySet());
       missing.stream()
           .filter(name -> !next.ofHosts().mostOf().containsKey(name))
-          .forEach(name -> world.tasks().of(ServerDeclarations.HOST_LOOKUPS).isNotDue(name));
+          .forEach(name -> world.tasks().of(ServerDeclarations.HOST_LOOKUPS).markNotDue(name));
       missing.retainAll(next.ofHosts().mostOf().keySet());
-      pass();
-      look();
+      publishLimits();
+      startResolverIfNeeded();
     } finally {
       monitor.unlock();
     }
   }
 
-  private void pass() {
+  private void publishLimits() {
     ConnectionRateLimits.OfHosts given = limits.ofHosts();
     Map<String, Integer> mostOf = new HashMap<>(given.mostOf());
     found.forEach((name, addresses) -> {
@@ -90,15 +91,15 @@ final class NamedHosts implements AutoCloseable {
                 given.most(), mostOf, given.perSecond(), given.perSecondOf())));
   }
 
-  private void look() {
-    if (!looking && !closed && unknown().isPresent()) {
+  private void startResolverIfNeeded() {
+    if (!looking && !closed && findUnresolvedName().isPresent()) {
       looking = true;
       var _ = world.threads().startPlatform("barnabas-names", this::lookUpAll);
     }
   }
 
   /** Returns a host name from the limits that has not been looked up yet, if there is one. */
-  private Optional<String> unknown() {
+  private Optional<String> findUnresolvedName() {
     return limits.ofHosts().mostOf().keySet().stream()
         .filter(host -> !isAddress(host) && !found.containsKey(host) && !missing.contains(host))
         .findFirst();
@@ -124,7 +125,7 @@ final class NamedHosts implements AutoCloseable {
           missing.add(name.get());
         } else {
           found.put(name.get(), addresses);
-          pass();
+          publishLimits();
         }
       } finally {
         monitor.unlock();
@@ -135,10 +136,10 @@ final class NamedHosts implements AutoCloseable {
   private Optional<String> next() {
     monitor.lock();
     try {
-      Optional<String> name = closed ? Optional.empty() : unknown();
+      Optional<String> name = closed ? Optional.empty() : findUnresolvedName();
       looking = name.isPresent();
       if (!looking && !closed && !missing.isEmpty() && again == null) {
-        again = world.clock().schedule(PAUSE_NANOS, this::lookAgain);
+        again = world.clock().schedule(PAUSE_NANOS, this::retryFailedLookups);
       }
       return name;
     } finally {
@@ -146,12 +147,12 @@ final class NamedHosts implements AutoCloseable {
     }
   }
 
-  private void lookAgain() {
+  private void retryFailedLookups() {
     monitor.lock();
     try {
       again = null;
       missing.clear();
-      look();
+      startResolverIfNeeded();
     } finally {
       monitor.unlock();
     }

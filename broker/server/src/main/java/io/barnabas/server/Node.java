@@ -173,7 +173,7 @@ public final class Node implements AutoCloseable {
     var security =
         new NodeSecurity(world, settings, quorums.port(world, settings), trail, lifecycle);
     var progress = new StartProgress(world, settings, watch);
-    ClientServer server = progress.serve(security.listeners(), security.admission());
+    ClientServer server = progress.startEarlyServer(security.listeners(), security.admission());
     lifecycle.add("The early server", server);
 
     Base base = openDirectoriesAndMetadata(security, progress);
@@ -211,20 +211,21 @@ public final class Node implements AutoCloseable {
     // Until the broker has registered, the image describes its previous run. So the node may
     // neither judge its readiness nor give clients the brokers' addresses before that.
     Optional<ClusterMembership> membership = joinCluster(base, replicas, sessions);
-    CompletableFuture<Void> ready = reconciler.carriedOut();
+    CompletableFuture<Void> ready = reconciler.whenReconciled();
     // The server is added again so that it stops before the coordinators and replicas that it uses.
     lifecycle.add("The server", server);
     features.all().forEach(feature -> feature.startTasks(lifecycle));
     server.open(
-        pipeline.byListener(
+        pipeline.handlersByListener(
             nodeId(), security.listenersForNodes(), settings.controllerListenerName()),
         client -> {
           sessions.ifPresent(each -> each.connectionGone(client.connectionId()));
           features.queues().connectionGone(client.connectionId());
         });
-    membership.ifPresent(each -> each.onDisk(disk -> applyDiskHealth(disk, replicas, server)));
-    base.data().logHowTheyWereLeft();
-    watch.serves(ready);
+    membership.ifPresent(
+        each -> each.addDiskHealthListener(disk -> applyDiskHealth(disk, replicas, server)));
+    base.data().logShutdownStates();
+    watch.publishServing(ready);
     progress.logEnd(ready, replicas);
     return new Running(base, replicas, pipeline, features.diagnostics(), membership, ready);
   }
@@ -236,7 +237,7 @@ public final class Node implements AutoCloseable {
   private Base openDirectoriesAndMetadata(NodeSecurity security, StartProgress progress)
       throws IOException, SettingsException, StartupException {
     var data = new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
-    progress.hasDirectories(data);
+    progress.onDirectoriesOpened(data);
     var control = new ControllerStart(world, settings, security);
     QuorumFactory.Opened opened = control.openQuorum(data, quorums);
     LogDirectories directories = data.logs();
@@ -248,7 +249,7 @@ public final class Node implements AutoCloseable {
     var notes = lifecycle.add("The metadata notes", new MetadataNotes(world, directories));
     Controller controller =
         lifecycle.add("The controller", control.start(opened, directories, this::fail));
-    controller.onLeadership(voters::heard);
+    controller.onLeadership(voters::onLeadershipChange);
     security.follow(controller::image);
     MetadataCatchUp.await(world, opened.quorum(), controller, ended);
     controller.logEventsFor(nodeId());
@@ -440,7 +441,7 @@ public final class Node implements AutoCloseable {
    */
   @Override
   public void close() {
-    watch.stops();
+    watch.publishStopping();
     closing.lock();
     try {
       // Otherwise, when a whole cluster stops, its last nodes would warn of unreachable voters.

@@ -64,6 +64,7 @@ import java.util.function.Supplier;
 
 /**
  * Builds and starts the features of a node from the parts that they need.
+ *
  * @param members handles brokers' registrations and heartbeats; empty on a standalone node
  */
 record NodeFeatures(
@@ -136,7 +137,7 @@ record NodeFeatures(
             new AuditFeature(world, settings, images, client, trail));
     pipeline.install(features);
     features.forEach(feature -> feature.start(lifecycle));
-    watch.has(
+    watch.publishParts(
         new NodeParts(
             controller,
             replicas,

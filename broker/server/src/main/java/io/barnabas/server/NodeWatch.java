@@ -21,6 +21,7 @@ public final class NodeWatch {
 
   /**
    * A node's state at one moment.
+   *
    * @param sentence a description for operators
    * @param isComplete whether each partition is served or known to be offline
    */
@@ -54,22 +55,23 @@ public final class NodeWatch {
   }
 
   /** Publishes that the node is still starting, with a sentence about its current step. */
-  void starts(String sentence) {
+  void publishStarting(String sentence) {
     state.set(new State(Stage.STARTS, sentence, false));
   }
 
   /**
    * Publishes the node's parts once they are built. The node may not have joined its cluster yet.
    */
-  void has(NodeParts running) {
+  void publishParts(NodeParts running) {
     parts = Optional.of(running);
   }
 
   /**
    * Publishes that the node serves clients.
+   *
    * @param complete completes when each partition is served or known to be offline
    */
-  void serves(CompletableFuture<Void> complete) {
+  void publishServing(CompletableFuture<Void> complete) {
     State opening =
         new State(Stage.SERVES, "The node serves clients, and opens its partitions.", false);
     State open = new State(Stage.SERVES, "The node serves clients.", true);
@@ -77,7 +79,7 @@ public final class NodeWatch {
     CompletableFuture<Void> _ = complete.thenRun(() -> state.compareAndSet(opening, open));
   }
 
-  void stops() {
+  void publishStopping() {
     state.set(new State(Stage.STOPS, "The node is stopping.", false));
   }
 }

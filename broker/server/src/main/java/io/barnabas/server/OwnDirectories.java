@@ -26,9 +26,11 @@ import org.apache.kafka.common.Uuid;
 /**
  * Checks that the data directories belong to this node. It only reads, so a refused directory is
  * left unchanged, without even a lock file.
+ *
  * <p>A directory without folders is new, and may be used if its disk is mounted. Any other
  * directory must name this node and its cluster in {@code meta.properties}, and must not have been
  * used last by an Apache Kafka broker.
+ *
  * <p>The cluster metadata must be in the metadata directory, in {@code quorum/} or {@code raft/}.
  * Only a member of a cluster may lack it, and only if that directory is empty. The node then gets
  * the metadata from other nodes before it touches its partitions.
@@ -43,9 +45,10 @@ final class OwnDirectories {
 
   /**
    * The result of checking the data directories.
+   *
    * @param usedBefore the directories that a node has used before
    * @param unreadable the directories whose disks cannot be read or are not mounted, so that their
-   * owner is unknown
+   *     owner is unknown
    * @param mountPoints where the directories were mounted at the last startup
    * @param orphans partitions whose metadata the node must get from other nodes
    */
@@ -63,6 +66,7 @@ final class OwnDirectories {
 
   /**
    * Checks that all readable directories belong to this node, and returns what was found in them.
+   *
    * @param hasMetadataOnDisk whether the quorum stores its state in the metadata directory
    * @throws StartupException if a directory may belong to another program, or is incomplete
    * @throws SettingsException if a directory belongs to another node or cluster
@@ -73,9 +77,9 @@ final class OwnDirectories {
     Set<Path> all = new LinkedHashSet<>(List.of(directories.metadata));
     all.addAll(settings.logDirs());
     for (Path path : all) {
-      directories.look(path);
+      directories.inspectDirectory(path);
     }
-    directories.compare();
+    directories.checkIdsAreConsistent();
     MountPoints mountPoints = new MountPoints(disk, all, directories.identities.keySet());
     for (Path path : all) {
       directories.checkIsMounted(path, mountPoints);
@@ -92,7 +96,7 @@ final class OwnDirectories {
         orphans);
   }
 
-  private void look(Path path) throws SettingsException, StartupException {
+  private void inspectDirectory(Path path) throws SettingsException, StartupException {
     try {
       if (!disk.isDirectory(path)) {
         return;
@@ -169,7 +173,7 @@ final class OwnDirectories {
     return held.isEmpty();
   }
 
-  private void compare() throws SettingsException, StartupException {
+  private void checkIdsAreConsistent() throws SettingsException, StartupException {
     Map<Uuid, Path> byId = new HashMap<>();
     Optional<Path> first =
         identities.keySet().stream().filter(path -> clusterOf(path).isPresent()).findFirst();
@@ -232,11 +236,11 @@ final class OwnDirectories {
    * strays.
    */
   private void checkMetadataIsThere() throws StartupException {
-    if (has(metadata)) {
+    if (containsMetadata(metadata)) {
       return;
     }
     for (Path path : contents.keySet()) {
-      if (has(path)) {
+      if (containsMetadata(path)) {
         throw new StartupException(
             "The cluster's metadata is in %s, not in %s: set metadata.log.dir=%s."
                 .formatted(path, metadata, path));
@@ -247,7 +251,7 @@ final class OwnDirectories {
       Path path = each.getKey();
       List<String> folders = each.getValue().folders();
       if (path.equals(metadata) && !folders.isEmpty()) {
-        throw new StartupException(isGone(path, folders, isAmongOthers));
+        throw new StartupException(missingMetadataMessage(path, folders, isAmongOthers));
       }
       if (isAmongOthers || path.equals(metadata)) {
         continue;
@@ -259,25 +263,25 @@ final class OwnDirectories {
                 + " from a backup. If it is lost, see 'barnabas strays --help'.");
       }
       if (!folders.isEmpty()) {
-        throw new StartupException(isGone(path, folders, false));
+        throw new StartupException(missingMetadataMessage(path, folders, false));
       }
     }
     if (isAmongOthers && clusterOf(metadata).isPresent()) {
-      throw Quorums.forgotten(metadata, clusterOf(metadata).orElseThrow());
+      throw Quorums.lostQuorumFilesError(metadata, clusterOf(metadata).orElseThrow());
     }
   }
 
-  private boolean has(Path path) {
+  private boolean containsMetadata(Path path) {
     return Optional.ofNullable(contents.get(path))
         .filter(DirectoryContent::hasMetadata)
         .isPresent();
   }
 
-  private String all() {
+  private String logDirsAsArguments() {
     return settings.logDirs().stream().map(Path::toString).collect(Collectors.joining(" "));
   }
 
-  private String isGone(Path path, List<String> folders, boolean isAmongOthers) {
+  private String missingMetadataMessage(Path path, List<String> folders, boolean isAmongOthers) {
     return ("%s has partitions (%s folders, %s the first), but the cluster's metadata is gone,"
             + " without which this node does not know them. Put %s back as it was last, %s."
             + " Nothing was changed.")
@@ -290,7 +294,7 @@ final class OwnDirectories {
                 ? "or empty the whole data directory, so that the node joins as a new one and"
                     + " copies its partitions from the others"
                 : "or from a backup. If it is lost, 'barnabas strays --execute %s' brings the"
-                        .formatted(all())
+                        .formatted(logDirsAsArguments())
                     + " partitions back without their topics' settings");
   }
 }

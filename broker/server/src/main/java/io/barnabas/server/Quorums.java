@@ -79,12 +79,12 @@ public final class Quorums implements QuorumFactory {
     Path raft = path.resolve(FOLDER);
     Path initial = path.resolve(TakeoverStage.INITIAL_METADATA);
     if (world.disk().exists(initial)) {
-      return takenOver(world, settings, identity, initial);
+      return openAfterTakeover(world, settings, identity, initial);
     }
     boolean wasStandalone = world.disk().exists(standalone) && !RatisQuorum.isKnownIn(raft);
     if (!settings.cluster().hasQuorum()) {
       if (world.disk().exists(raft) && !wasStandalone) {
-        throw ofSeveralNodes(path);
+        throw clusterDataError(path);
       }
       return standalone(world, settings, identity);
     }
@@ -92,10 +92,10 @@ public final class Quorums implements QuorumFactory {
       refuseIfRestored(world, path);
       refuseIfStrays(world, settings);
     } else if (identity.clusterId().isPresent() && !RatisQuorum.isKnownIn(raft)) {
-      throw forgotten(path, identity.clusterId().get());
+      throw lostQuorumFilesError(path, identity.clusterId().get());
     }
     ExistingData data = existingData(world, settings, identity, wasStandalone, Set.of());
-    return several(world, settings, identity, data, standalone);
+    return openRaftQuorum(world, settings, identity, data, standalone);
   }
 
   @Override
@@ -106,7 +106,7 @@ public final class Quorums implements QuorumFactory {
         new DirectoryIdentity(
             Optional.of(orphans.clusterId()), identity.nodeId(), identity.directoryId());
     ExistingData existingData = existingData(world, settings, expected, false, Set.of());
-    return several(
+    return openRaftQuorum(
         world,
         settings,
         expected,
@@ -115,7 +115,7 @@ public final class Quorums implements QuorumFactory {
   }
 
   /** Opens the first quorum of a node whose directories were taken over from Kafka. */
-  private Opened takenOver(
+  private Opened openAfterTakeover(
       World world, NodeSettings settings, DirectoryIdentity identity, Path initial)
       throws IOException, StartupException {
     ClusterImage image =
@@ -124,19 +124,19 @@ public final class Quorums implements QuorumFactory {
     if (settings.cluster().hasQuorum()) {
       var plan = new ExistingData.Plan(image.digest(), StoredMetadata.ofTakeover(image));
       ExistingData data = existingData(world, settings, identity, false, Set.of()).with(plan);
-      return several(world, settings, identity, data, initial);
+      return openRaftQuorum(world, settings, identity, data, initial);
     }
     Path path = settings.metadataLogDir();
     if (!image.brokers().keySet().equals(Set.of(settings.nodeId()))
         || RatisQuorum.isKnownIn(path.resolve(FOLDER))) {
-      throw ofSeveralNodes(path);
+      throw clusterDataError(path);
     }
     world.disk().rename(initial, path.resolve(STANDALONE_FOLDER));
     world.disk().fsyncDirectory(path);
     return standalone(world, settings, identity);
   }
 
-  private static StartupException ofSeveralNodes(Path path) {
+  private static StartupException clusterDataError(Path path) {
     return new StartupException(
         "The data in %s is of a cluster of several nodes: set controller.quorum.voters."
             .formatted(path));
@@ -182,6 +182,7 @@ public final class Quorums implements QuorumFactory {
 
   /**
    * Collects this node's earlier metadata, from which it may bootstrap or re-bootstrap a quorum.
+   *
    * @param givenUp the IDs of the lost nodes that a re-bootstrap leaves out
    */
   private static ExistingData existingData(
@@ -200,7 +201,7 @@ public final class Quorums implements QuorumFactory {
                     identity.clusterId().orElseThrow(),
                     SingleNodeQuorum.stored(world, path.resolve(STANDALONE_FOLDER))))
             : Optional.empty();
-    boolean restored = takeMark(world, path);
+    boolean restored = consumeRestoreMarker(world, path);
     return new ExistingData(
         standalone,
         stored ->
@@ -211,9 +212,10 @@ public final class Quorums implements QuorumFactory {
   /**
    * Moves the marker file of a restore into the quorum's own state file. A bootstrap replaces that
    * file atomically, which clears the mark.
+   *
    * @return whether the quorum's files were restored from a copy
    */
-  private static boolean takeMark(World world, Path path) throws IOException {
+  private static boolean consumeRestoreMarker(World world, Path path) throws IOException {
     Path raft = path.resolve(FOLDER);
     if (RestoreMark.METADATA.isIn(world.disk(), path)) {
       RatisQuorum.declareRestored(raft);
@@ -227,7 +229,7 @@ public final class Quorums implements QuorumFactory {
    * written only after those files, so they were lost. A node that has lost its votes must not vote
    * again as the same member, because it could contradict them.
    */
-  static StartupException forgotten(Path path, String clusterId) {
+  static StartupException lostQuorumFilesError(Path path, String clusterId) {
     return new StartupException(
         ("The data in %s is of cluster %s, but %s is gone, in which this node kept what it"
                 + " promised to the other voters: restore %s as it was last, or empty the whole"
@@ -237,10 +239,11 @@ public final class Quorums implements QuorumFactory {
 
   /**
    * Opens the Raft quorum, and blocks until the node has bootstrapped or joined a cluster.
+   *
    * @param former the folder with the metadata from before the quorum, which is set aside once the
-   * quorum contains that metadata
+   *     quorum contains that metadata
    */
-  private Opened several(
+  private Opened openRaftQuorum(
       World world,
       NodeSettings settings,
       DirectoryIdentity identity,
@@ -272,6 +275,7 @@ public final class Quorums implements QuorumFactory {
 
   /**
    * Returns the quorum options with which a stopped node re-bootstraps its cluster.
+   *
    * @param others the IDs of the controllers that are declared lost
    */
   static RatisOptions forRecovery(

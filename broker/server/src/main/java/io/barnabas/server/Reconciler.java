@@ -20,8 +20,9 @@ final class Reconciler {
 
   /**
    * Creates a reconciler that has no image yet.
+   *
    * @param isHeld whether images are held back until {@link #release}, because tiered replicas
-   * cannot open before tiered storage has started
+   *     cannot open before tiered storage has started
    */
   Reconciler(Replicas replicas, boolean isHeld) {
     this.isHeld = isHeld;
@@ -59,7 +60,7 @@ final class Reconciler {
   }
 
   /** Returns a future that completes when the replicas match the newest image received so far. */
-  CompletableFuture<Void> carriedOut() {
+  CompletableFuture<Void> whenReconciled() {
     return lock.locked(() -> newestCarriedOut);
   }
 }

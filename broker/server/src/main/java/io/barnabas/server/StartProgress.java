@@ -75,14 +75,14 @@ final class StartProgress {
 
   void reached(Stage next) {
     stage = next;
-    watch.starts(sentence(next));
+    watch.publishStarting(sentence(next));
   }
 
   /**
    * Advances to the stage that follows from the opened directories: whether they name a cluster,
    * and whether partitions lack their metadata.
    */
-  void hasDirectories(DataDirectories data) {
+  void onDirectoriesOpened(DataDirectories data) {
     if (data.orphans().isPresent()) {
       reached(Stage.HAS_NO_METADATA);
     } else if (data.metadata().clusterId().isPresent()) {
@@ -95,6 +95,7 @@ final class StartProgress {
   /**
    * Logs the number of partitions and the time taken once all are served or offline. Logs nothing
    * if the node has no partitions.
+   *
    * @param ready completes when each partition is served or known to be offline
    */
   void logEnd(CompletableFuture<Void> ready, Replicas replicas) {
@@ -119,7 +120,7 @@ final class StartProgress {
     return reached.sentence.formatted(settings.nodeId());
   }
 
-  private Known known() {
+  private Known quorumStatusForClients() {
     Stage now = stage;
     return new Known(
         Errors.BROKER_NOT_AVAILABLE, sentence(now), now.epoch, settings.cluster().voters());
@@ -129,7 +130,7 @@ final class StartProgress {
    * Starts accepting connections, and serves the few requests that a starting node can:
    * ApiVersions, authentication and DescribeQuorum.
    */
-  ClientServer serve(BoundListeners listeners, Admission admission) {
+  ClientServer startEarlyServer(BoundListeners listeners, Admission admission) {
     ConnectionLimits limits = ConnectionSettings.limits(settings);
     return ClientServer.early(
         world, limits, listeners, settings.cluster().interBrokerListener(), admission, handlers());
@@ -138,7 +139,8 @@ final class StartProgress {
   private EarlyHandlers handlers() {
     return new EarlyHandlers(
         List.of(
-            new StartingQuorumHandler(new LeaderlessQuorum(world, settings.nodeId()), this::known)),
+            new StartingQuorumHandler(
+                new LeaderlessQuorum(world, settings.nodeId()), this::quorumStatusForClients)),
         StartupApis.handlers(settings.nodeId()));
   }
 }

@@ -31,6 +31,7 @@ import org.apache.kafka.common.Uuid;
 final class StrayPlan {
   /**
    * One folder of a partition.
+   *
    * @param in the data directory that contains the folder
    * @param isSetAside whether the folder was renamed as a stray
    * @param lastLeaderEpoch the newest leader epoch in the folder's log
@@ -68,8 +69,8 @@ final class StrayPlan {
   /** Plans the recovery for a standalone node that will continue with the given metadata. */
   static StrayPlan forNode(ClusterImage image, List<Folder> all) throws IOException {
     StrayPlan plan = new StrayPlan(image, all);
-    Set<String> ambiguous = plan.namesOfSeveral();
-    plan.leaveOldFormats(all);
+    Set<String> ambiguous = plan.ambiguousTopicNames();
+    plan.excludeOldFormats(all);
     plan.folders.forEach((id, its) -> plan.decide(id, its, ambiguous));
     return plan;
   }
@@ -91,7 +92,7 @@ final class StrayPlan {
   /** Plans the recovery for a member of a cluster, given the last metadata that it had. */
   static StrayPlan forMember(ClusterImage image, int nodeId, List<Folder> all) throws IOException {
     StrayPlan plan = new StrayPlan(image, all);
-    plan.leaveOldFormats(all.stream().filter(Folder::isSetAside).toList());
+    plan.excludeOldFormats(all.stream().filter(Folder::isSetAside).toList());
     plan.folders.forEach((id, its) -> plan.decideReplica(id, its, nodeId));
     return plan;
   }
@@ -101,7 +102,7 @@ final class StrayPlan {
    * them. If the metadata lacks their topic, all its partitions are removed, because a topic cannot
    * be recovered in part.
    */
-  private void leaveOldFormats(List<Folder> candidates) throws IOException {
+  private void excludeOldFormats(List<Folder> candidates) throws IOException {
     Set<TopicIdPartition> old = new HashSet<>();
     for (Folder folder : candidates) {
       if (folder.in().hasOldFormat(folder.partition())) {
@@ -133,7 +134,7 @@ final class StrayPlan {
     if (!replicas.contains(nodeId)) {
       count(id, StrayRecovery.Outcome.IS_NO_REPLICA);
     } else if (replicas.size() > 1
-        && only(its).filter(Folder::isSetAside).isPresent()
+        && chooseFolder(its).filter(Folder::isSetAside).isPresent()
         && !its.stream().allMatch(Folder::isSetAside)) {
       // The node would truncate the folder's records as soon as it follows another replica.
       count(id, StrayRecovery.Outcome.HAS_GONE_ON);
@@ -143,7 +144,7 @@ final class StrayPlan {
   }
 
   /** Returns the topic names that occur with more than one topic ID among the folders. */
-  private Set<String> namesOfSeveral() {
+  private Set<String> ambiguousTopicNames() {
     Map<String, Uuid> ids = new HashMap<>();
     Set<String> several = new HashSet<>();
     for (TopicIdPartition id : folders.keySet()) {
@@ -161,7 +162,7 @@ final class StrayPlan {
     } else if (image.topicByName(id.topic()).isPresent() || ambiguous.contains(id.topic())) {
       count(id, StrayRecovery.Outcome.NAME_IS_TAKEN);
     } else {
-      Optional<Folder> only = only(its);
+      Optional<Folder> only = chooseFolder(its);
       if (only.isEmpty()) {
         count(id, StrayRecovery.Outcome.IS_THERE_TWICE);
         return;
@@ -173,7 +174,7 @@ final class StrayPlan {
   }
 
   private void decideKnown(TopicIdPartition id, List<Folder> its) {
-    Optional<Folder> only = only(its);
+    Optional<Folder> only = chooseFolder(its);
     if (only.isEmpty()) {
       count(id, StrayRecovery.Outcome.IS_THERE_TWICE);
     } else if (only.get().isSetAside()) {
@@ -182,7 +183,7 @@ final class StrayPlan {
     }
   }
 
-  private static Optional<Folder> only(List<Folder> its) {
+  private static Optional<Folder> chooseFolder(List<Folder> its) {
     List<Folder> full = its.stream().filter(Folder::hasRecords).toList();
     return full.size() > 1
         ? Optional.empty()

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * first release renamed such folders as strays in three cases: {@code quorum/} was missing at
  * startup; its files were not found because their names had the digits of another locale; or the
  * directories belonged to an Apache Kafka broker.
+ *
  * <p>A member of a cluster gets back only the replicas that its metadata assigns to it, because
  * only the running cluster may change that metadata. Holds the locks on the data directories until
  * it is closed. Not thread-safe.
@@ -124,7 +125,7 @@ public final class StrayRecovery implements AutoCloseable {
         hasKafkas
             || folders.stream()
                 .anyMatch(each -> each.partition().id().topicId().equals(Uuid.METADATA_TOPIC_ID));
-    metadata = metadataOfOne().orElse(directories.getFirst().resolve(METADATA));
+    metadata = findStandaloneMetadata().orElse(directories.getFirst().resolve(METADATA));
     Optional<ClusterImage> cluster = imageOfCluster();
     copies = cluster.isPresent() ? List.of() : StoredCopy.find(disk, metadata);
     best = best(folders);
@@ -135,7 +136,7 @@ public final class StrayRecovery implements AutoCloseable {
     }
   }
 
-  private Optional<Path> metadataOfOne() throws IOException {
+  private Optional<Path> findStandaloneMetadata() throws IOException {
     for (Path directory : directories) {
       if (disk.isDirectory(directory.resolve(METADATA))) {
         return Optional.of(directory.resolve(METADATA));
@@ -161,7 +162,7 @@ public final class StrayRecovery implements AutoCloseable {
         return Optional.of(StoredMetadata.read(world, node.clusterId().get(), stored.get()));
       }
     }
-    boolean isStandalone = metadataOfOne().isPresent();
+    boolean isStandalone = findStandaloneMetadata().isPresent();
     for (Path directory : directories) {
       if (!isStandalone
           && (disk.exists(directory.resolve(METADATA_OF_SEVERAL))
@@ -185,7 +186,7 @@ public final class StrayRecovery implements AutoCloseable {
     List<Closeable> held = new ArrayList<>();
     try {
       for (Path directory : directories) {
-        hold(world.disk(), directory, held);
+        lockDirectory(world.disk(), directory, held);
       }
       return new StrayRecovery(world, directories, held);
     } catch (IOException e) {
@@ -197,7 +198,7 @@ public final class StrayRecovery implements AutoCloseable {
     }
   }
 
-  private static void hold(Disk disk, Path directory, List<Closeable> held)
+  private static void lockDirectory(Disk disk, Path directory, List<Closeable> held)
       throws IOException, StartupException {
     if (!DirectoryIdentity.isIn(disk, directory)) {
       throw new StartupException("There is no data of a node in %s.".formatted(directory));

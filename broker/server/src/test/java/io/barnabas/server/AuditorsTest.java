@@ -139,7 +139,8 @@ class AuditorsTest {
     run(node -> {
       Auditor auditor = node.route(ApiKeys.forId(request.apiKey())).auditor().orElseThrow();
       if (auditor.covers(request, new FakeCall(0))) {
-        changes.addAll(auditor.list(request, response, ClusterImage.empty("cluster")));
+        changes.addAll(
+            auditor.changesWithinLimits(request, response, ClusterImage.empty("cluster")));
       }
     });
     return changes;

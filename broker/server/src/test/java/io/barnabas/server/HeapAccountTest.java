@@ -101,7 +101,7 @@ class HeapAccountTest {
   void aRefusalIsCountedAndDated() {
     HeapAllowance groups = account.of(SharedDeclarations.GROUPS);
     assertThat(groups.refusedMs()).isEmpty();
-    groups.refused();
+    groups.recordRefusal();
     assertThat(groups.refusals()).isOne();
     assertThat(groups.refusedMs()).hasValue(7);
   }

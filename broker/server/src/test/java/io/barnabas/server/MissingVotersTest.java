@@ -39,10 +39,10 @@ class MissingVotersTest {
           world.machine("n3");
           List<String> warnings = new ArrayList<>();
           try (MissingVoters missing = new MissingVoters(world, settings, warnings::add)) {
-            missing.heard(new Leadership(OptionalInt.of(2), 1, false));
+            missing.onLeadershipChange(new Leadership(OptionalInt.of(2), 1, false));
             world.threads().sleep(60 * SECOND_NANOS);
             assertThat(warnings).isEmpty();
-            missing.heard(new Leadership(OptionalInt.empty(), 2, false));
+            missing.onLeadershipChange(new Leadership(OptionalInt.empty(), 2, false));
             world.threads().sleep(21 * SECOND_NANOS);
             assertThat(warnings)
                 .hasSizeBetween(2, 4)

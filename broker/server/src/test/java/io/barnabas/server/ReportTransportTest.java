@@ -85,7 +85,7 @@ class ReportTransportTest {
           (ApiHandler<DescribeClusterRequestData>)
               Objects.requireNonNull(
                   pipeline
-                      .byListener(1, Set.of(), "CONTROLLER")
+                      .handlersByListener(1, Set.of(), "CONTROLLER")
                       .apply("PLAINTEXT")
                       .get(ApiKeys.DESCRIBE_CLUSTER)));
     }

@@ -13,6 +13,7 @@ import java.util.Set;
 
 /**
  * The directories in which a node keeps its partitions and its metadata.
+ *
  * @param logDirs the data directories; at least one, without duplicates
  * @param metadataLogDir the directory of the cluster metadata, usually one of the data directories
  */
@@ -70,7 +71,7 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
     }
     Path path = paths(METADATA_DIR, List.of(said.get())).getFirst();
     return logDirs.stream()
-        .filter(each -> plain(each).equals(plain(path)))
+        .filter(each -> normalize(each).equals(normalize(path)))
         .findFirst()
         .orElse(path);
   }
@@ -87,13 +88,13 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
 
   private static boolean isPathOf(String text, Path directory) {
     try {
-      return plain(Path.of(text)).equals(plain(directory));
+      return normalize(Path.of(text)).equals(normalize(directory));
     } catch (InvalidPathException e) {
       return false;
     }
   }
 
-  private static Path plain(Path path) {
+  private static Path normalize(Path path) {
     return path.toAbsolutePath().normalize();
   }
 
@@ -106,7 +107,7 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
       } catch (InvalidPathException e) {
         throw new SettingsException("The setting %s: %s.".formatted(setting, e.getMessage()));
       }
-      if (text.isEmpty() || !seen.add(plain(paths.getLast()))) {
+      if (text.isEmpty() || !seen.add(normalize(paths.getLast()))) {
         throw new SettingsException(
             text.isEmpty()
                 ? "The setting %s has a comma without a directory.".formatted(setting)

@@ -29,7 +29,7 @@ final class GivenSettings {
   private final SettingCatalog catalog;
   private final Map<String, String> given;
   private final Map<String, GivenSetting> sorted = new TreeMap<>();
-  private final Map<String, String> own = new TreeMap<>();
+  private final Map<String, String> effectiveSettings = new TreeMap<>();
   private final Map<String, String> kafkaOnly = new TreeMap<>();
   private final Map<String, String> ofProviders = new TreeMap<>();
 
@@ -42,15 +42,15 @@ final class GivenSettings {
   GivenSettings(SettingCatalog catalog, Map<String, String> given) {
     this.catalog = catalog;
     this.given = new TreeMap<>(given);
-    this.given.forEach((name, value) -> sorted.put(name, sort(name, value)));
+    this.given.forEach((name, value) -> sorted.put(name, classify(name, value)));
   }
 
   /**
    * Returns the valid settings that take effect, keyed by their declared names rather than by
    * aliases.
    */
-  Map<String, String> own() {
-    return own;
+  Map<String, String> effectiveSettings() {
+    return effectiveSettings;
   }
 
   /** The accepted settings that only Apache Kafka uses, as they were written. */
@@ -102,11 +102,12 @@ final class GivenSettings {
    * harmless, and settings of absent listeners become unused. Files that all nodes share often
    * contain both.
    */
-  void passOver(ListenerSettings listeners) {
-    sorted.replaceAll((name, setting) -> passOver(setting, listeners));
+  void excuseUnusedListenerSettings(ListenerSettings listeners) {
+    sorted.replaceAll((name, setting) -> excuseUnusedListenerSettings(setting, listeners));
   }
 
-  private GivenSetting passOver(GivenSetting setting, ListenerSettings listeners) {
+  private GivenSetting excuseUnusedListenerSettings(
+      GivenSetting setting, ListenerSettings listeners) {
     String name = setting.name();
     Optional<ListenerSetting> parsed = ListenerSetting.parse(catalog, name);
     if (parsed.isEmpty()) {
@@ -139,15 +140,16 @@ final class GivenSettings {
    */
   private boolean hasHttps() {
     return Stream.of("http.listener", "console.http.listener", "schema.registry.listener")
-        .flatMap(name -> ListenerAddress.parse(own.getOrDefault(name, "")).stream())
+        .flatMap(name -> ListenerAddress.parse(effectiveSettings.getOrDefault(name, "")).stream())
         .anyMatch(address -> address.name().equals(HTTPS));
   }
 
-  private GivenSetting sort(String name, String value) {
+  private GivenSetting classify(String name, String value) {
     Optional<ListenerSetting> ofListener = ListenerSetting.parse(catalog, name);
     if (ofListener.isPresent()) {
       // Kafka ignores a listener name in capitals here, but the operator clearly meant it to apply.
-      return ofThisNode(name, name.toLowerCase(Locale.ROOT), value, ofListener.get().setting());
+      return classifyDeclared(
+          name, name.toLowerCase(Locale.ROOT), value, ofListener.get().setting());
     }
     if (name.endsWith(JAAS)) {
       return new GivenSetting(name, Use.LEFT_OVER, WITHOUT_MECHANISM);
@@ -158,18 +160,18 @@ final class GivenSettings {
     }
     Optional<Setting<?>> declared = catalog.find(catalog.ownName(name));
     if (declared.isPresent()) {
-      return ofThisNode(name, declared.get().name(), value, declared.get());
+      return classifyDeclared(name, declared.get().name(), value, declared.get());
     }
     String ofAll = BrokerSettings.withoutListener(name);
     return catalog
         .kafkaOnly()
         .section(ofAll)
-        .map(section -> ofKafka(name, ofAll, value, section))
+        .map(section -> classifyKafkaOnly(name, ofAll, value, section))
         .or(() -> ObsoleteSettings.find(name, ofAll, value))
-        .orElseGet(() -> new GivenSetting(name, Use.UNKNOWN, noSetting(name)));
+        .orElseGet(() -> new GivenSetting(name, Use.UNKNOWN, unknownSettingMessage(name)));
   }
 
-  private String noSetting(String name) {
+  private String unknownSettingMessage(String name) {
     if (!catalog.isPrintable(name)) {
       return "This is no setting. If it continues a value, end the line before it with a"
           + " backslash.";
@@ -179,10 +181,11 @@ final class GivenSettings {
     return SimilarName.noSetting(name, known);
   }
 
-  private GivenSetting ofThisNode(String name, String here, String value, Setting<?> setting) {
+  private GivenSetting classifyDeclared(
+      String name, String here, String value, Setting<?> setting) {
     Optional<String> nearest = setting.nearest(value);
     if (nearest.isPresent()) {
-      own.put(here, nearest.get());
+      effectiveSettings.put(here, nearest.get());
       written.put(here, name);
       return new GivenSetting(name, Use.IN_USE, "It counts as %s here.".formatted(nearest.get()));
     }
@@ -191,7 +194,7 @@ final class GivenSettings {
       return wrong(name, problem.get());
     }
     if (name.equals(here)) {
-      own.put(name, value);
+      effectiveSettings.put(name, value);
       written.put(name, name);
       return new GivenSetting(name, Use.IN_USE, setting.typo(value).orElse(""));
     }
@@ -203,12 +206,13 @@ final class GivenSettings {
           ? wrong(name, "The settings %s and %s must be the same number.".formatted(name, here))
           : new GivenSetting(name, Use.LEFT_OVER, "The setting %s goes before it.".formatted(here));
     }
-    own.put(here, value);
+    effectiveSettings.put(here, value);
     written.put(here, name);
     return new GivenSetting(name, Use.OTHER_NAME, "It is %s here.".formatted(here));
   }
 
-  private GivenSetting ofKafka(String name, String ofAll, String value, KafkaOnly.Section section) {
+  private GivenSetting classifyKafkaOnly(
+      String name, String ofAll, String value, KafkaOnly.Section section) {
     Optional<String> problem = catalog.kafkaOnly().find(ofAll).orElseThrow().problem(value);
     if (problem.isPresent()) {
       return section.isReliedOn()

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * A node's validated listeners and their advertised addresses.
+ *
  * @param listeners all listeners except the controller listener; at least one on a broker
  * @param advertised the advertised address of each of those listeners
  * @param quorumName the name of the controller listener
@@ -79,7 +80,7 @@ public record ListenerSettings(
     reader.requireValid(LISTENERS, ADVERTISED, PROTOCOLS, CONTROLLER_NAMES);
     ListenerSettings listeners = read(reader.values());
     reader.keep(listeners);
-    reader.passOver(listeners);
+    reader.excuseUnusedListenerSettings(listeners);
   }
 
   private static ListenerSettings read(Values values) throws SettingsException {

@@ -190,10 +190,11 @@ public final class NodeSettings {
   /**
    * Resolves a config provider's placeholder that a client has supplied, to its current value. May
    * read a file.
+   *
    * @throws SettingsException if there is no such value, or if the provider is not restricted to
-   * certain files or variables
+   *     certain files or variables
    */
-  public String provided(String provider, String placeholder) throws SettingsException {
+  public String resolvePlaceholder(String provider, String placeholder) throws SettingsException {
     return ConfigProviders.lookUp(ofProviders, provider, placeholder);
   }
 

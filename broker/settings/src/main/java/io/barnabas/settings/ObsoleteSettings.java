@@ -61,7 +61,7 @@ final class ObsoleteSettings {
    */
   static Optional<GivenSetting> find(String written, String name, String value) {
     return ALL.stream()
-        .filter(old -> old.isMeant(name))
+        .filter(old -> old.matches(name))
         .findFirst()
         .map(old -> new GivenSetting(written, old.use(value), old.sentence()));
   }
@@ -76,12 +76,13 @@ final class ObsoleteSettings {
 
   /**
    * A pattern for obsolete setting names.
+   *
    * @param pattern a name, in which a final * matches any suffix
    * @param isReliedOn whether a non-blank value asks for something that Barnabas lacks, and so
-   * prevents startup
+   *     prevents startup
    */
   private record OldName(String pattern, boolean isReliedOn, String sentence) {
-    boolean isMeant(String name) {
+    boolean matches(String name) {
       return pattern.endsWith("*")
           ? name.startsWith(pattern.replace("*", ""))
           : name.equals(pattern);

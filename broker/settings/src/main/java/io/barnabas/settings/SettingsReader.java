@@ -25,7 +25,7 @@ public final class SettingsReader {
   private SettingsReader(SettingCatalog catalog, GivenSettings given) {
     this.catalog = catalog;
     this.given = given;
-    values = new Values(catalog, given.own());
+    values = new Values(catalog, given.effectiveSettings());
   }
 
   static SettingsReader read(SettingCatalog catalog, Map<String, String> settings) {
@@ -88,8 +88,8 @@ public final class SettingsReader {
    * Reclassifies the settings that no listener of this node reads, so that they do not prevent
    * startup.
    */
-  void passOver(ListenerSettings listeners) {
-    given.passOver(listeners);
+  void excuseUnusedListenerSettings(ListenerSettings listeners) {
+    given.excuseUnusedListenerSettings(listeners);
   }
 
   List<GivenSetting> verdicts() {

@@ -98,12 +98,13 @@ final class BackgroundTasks {
   /** Runs a task once and reports the outcome. Returns false if it failed. */
   private boolean attempt(String name, BackgroundTask kind, Signal signal, Task task) {
     TaskStatus status = world.tasks().of(kind);
-    status.began(name, kind.equals(TieringDeclarations.SWEEP) ? HUNG_SWEEP_NANOS : HUNG_NANOS);
+    status.recordAttemptStart(
+        name, kind.equals(TieringDeclarations.SWEEP) ? HUNG_SWEEP_NANOS : HUNG_NANOS);
     try {
       if (task.run()) {
         status.succeeded(name);
       } else {
-        status.isNotDue(name);
+        status.markNotDue(name);
       }
       return true;
     } catch (IOException e) {

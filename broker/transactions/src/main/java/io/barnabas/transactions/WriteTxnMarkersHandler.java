@@ -112,7 +112,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
           Writing writing = new Writing(partition, countdown);
           all.add(writing);
           ofTopic.partitions().add(writing.result);
-          countdown.add();
+          countdown.expectEvent();
           TopicPartition id = new TopicPartition(topic.name(), partition);
           if (hidden.stream().anyMatch(each -> each.includes(marker.producerId(), id))) {
             writing.accept(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
@@ -219,7 +219,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     @Override
     public void accept(Errors error) {
       outcome = error;
-      countdown.done();
+      countdown.eventHappened();
     }
 
     @Override

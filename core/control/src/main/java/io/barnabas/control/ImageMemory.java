@@ -186,7 +186,7 @@ final class ImageMemory {
     long used = usedBytes.getOrDefault(share, 0L);
     if (used + bytes > limit && claim != Claim.INTERNAL_TOPIC) {
       refusedAt.put(share, before);
-      allowance.refused();
+      allowance.recordRefusal();
       String reason =
           ("The cluster's %s would take %s KiB of the active controller's heap, and may take %s"
                   + " KiB. Delete some, or give the nodes a larger heap (-Xmx).")

@@ -90,7 +90,7 @@ public final class PreferredLeaders implements AutoCloseable {
       } else {
         stillSinceNanos = Map.of();
         scannedVersion = -1;
-        status().isNotDue("");
+        status().markNotDue("");
       }
     }
   }

@@ -444,7 +444,7 @@ final class OpenLogs {
 
   private boolean deleteUnlessReopened(TopicIdPartition id, long delayMs) throws IOException {
     if (logs.containsKey(id)) {
-      folders.deletionTaskStatus().isNotDue(files.folders().folderOf(id).toString());
+      folders.deletionTaskStatus().markNotDue(files.folders().folderOf(id).toString());
       return false;
     }
     return deleteClosed(id, delayMs);

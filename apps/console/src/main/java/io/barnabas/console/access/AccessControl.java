@@ -184,11 +184,11 @@ public final class AccessControl implements AutoCloseable {
 
     private Login check(SaslLogins authenticator, Credentials credentials) throws IOException {
       // A client without attempts must not fill the workers' queue.
-      attempts.pay(peer.address(), credentials);
+      attempts.chargeAttempt(peer.address(), credentials);
       attempts.refund(peer.address(), credentials);
       List<Login> accepted = new ArrayList<>();
       onWorker(() -> {
-        attempts.pay(peer.address(), credentials);
+        attempts.chargeAttempt(peer.address(), credentials);
         authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add);
         if (!accepted.isEmpty()) {
           attempts.refund(peer.address(), credentials);

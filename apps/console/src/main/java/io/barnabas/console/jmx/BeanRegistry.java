@@ -51,7 +51,7 @@ final class BeanRegistry {
       if (!registered.containsKey(each.key())) {
         List<Bean> beans = each.beans().get();
         if (heap.isPresent() && !heap.get().tryTake(bytesOf(beans))) {
-          heap.get().refused();
+          heap.get().recordRefusal();
           return;
         }
         beans.forEach(this::register);

@@ -46,7 +46,7 @@ final class ConsoleMemory {
     long deadlineNanos = clock.nanoTime() + WAIT_NANOS;
     while (heap.usedBytes() > 0 && bytes > heap.freeBytes()) {
       if (!monitor.awaitUntil(deadlineNanos)) {
-        heap.refused();
+        heap.recordRefusal();
         throw new ApiException(
             Code.UNAVAILABLE, "The node's heap has no room for another request now. Try again.");
       }

@@ -44,10 +44,11 @@ public final class AuditBudget {
 
   /**
    * Counts one audit line or record of a client against the limit.
+   *
    * @return the number of entries omitted since the last accepted one, or empty if this entry must
-   * be omitted too
+   *     be omitted too
    */
-  public OptionalLong take(Client client) {
+  public OptionalLong tryAcquire(Client client) {
     String principal = Printable.shortened(client.principal().toString(), MAX_PRINCIPAL_LENGTH);
     lock.lock();
     try {

@@ -44,6 +44,7 @@ public final class AuditLog {
 
   /**
    * Creates an audit log with a full budget.
+   *
    * @param trail also receives every change, including refused ones, for the audit topic
    */
   public AuditLog(Clock clock, AuditTrail trail) {
@@ -55,8 +56,8 @@ public final class AuditLog {
   }
 
   /** Logs the outcome of a client's request, unless all of its changes were refused. */
-  public void responded(Client client, ApiKeys api, List<Change> changes) {
-    line(client, api, changes).ifPresent(LOG::info);
+  public void logChanges(Client client, ApiKeys api, List<Change> changes) {
+    buildLogLine(client, api, changes).ifPresent(LOG::info);
     if (trail.isOn()) {
       changes.forEach(each -> record(client, api, each));
     }
@@ -67,7 +68,8 @@ public final class AuditLog {
    */
   public void refusedTokenRequest(Client client, ApiKeys api, Errors error) {
     String operation = api.name().replace("_DELEGATION_TOKEN", "");
-    trail.refused(new AuditRecord(client, api, operation, "delegation token", error.name(), ""));
+    trail.recordRefusal(
+        new AuditRecord(client, api, operation, "delegation token", error.name(), ""));
   }
 
   private void record(Client client, ApiKeys api, Change change) {
@@ -82,12 +84,12 @@ public final class AuditLog {
             // Remove the colon and blanks that join the detail to the text of a log line.
             change.detail().replaceFirst("^:? *", "").strip());
     if (done) {
-      trail.changed(record);
+      trail.recordChange(record);
     } else if (change.isUnknown()) {
-      trail.mayHaveChanged(record);
+      trail.recordUnknownOutcome(record);
     } else if (!(change.error().exception() instanceof AuthorizationException)) {
       // Authorization failures were already recorded by the authorizer.
-      trail.refused(record);
+      trail.recordRefusal(record);
     }
   }
 
@@ -95,15 +97,16 @@ public final class AuditLog {
    * Builds the log line for a request. Returns empty if all its changes were refused, or if this
    * minute's limit is reached.
    */
-  Optional<String> line(Client client, ApiKeys api, List<Change> changes) {
+  Optional<String> buildLogLine(Client client, ApiKeys api, List<Change> changes) {
     if (changes.stream().allMatch(Change::isRefused)) {
       return Optional.empty();
     }
-    OptionalLong before = budget(api, changes).take(client);
+    OptionalLong before = budget(api, changes).tryAcquire(client);
     if (before.isEmpty()) {
       return Optional.empty();
     }
-    String line = "%s at %s %s".formatted(client.principal(), client.place(), words(changes));
+    String line =
+        "%s at %s %s".formatted(client.principal(), client.place(), describeChanges(changes));
     String safe = Printable.line(line, MAX_LENGTH);
     return Optional.of(
         before.getAsLong() == 0
@@ -129,7 +132,7 @@ public final class AuditLog {
   }
 
   /** Describes the changes as a comma-separated list, with the refused ones last. */
-  private static String words(List<Change> changes) {
+  private static String describeChanges(List<Change> changes) {
     String named =
         changes.stream()
             .sorted(Comparator.comparing(Change::isRefused))

@@ -8,6 +8,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * One entry of the audit topic: an action that a client performed or was refused.
+ *
  * @param operation such as CREATE or READ
  * @param resource the resource's kind and name, such as "topic orders"
  * @param outcome {@link #DONE}, {@link #DENIED} or the name of a Kafka error
@@ -48,12 +49,12 @@ public record AuditRecord(
    * Returns the key by which refusals are rate-limited: the principal and its host. The host is
    * needed because all failed authentications have the same principal.
    */
-  String source() {
+  String rateLimitKey() {
     return Printable.shortened(client.principal().toString(), MAX_LENGTH) + " " + client.host();
   }
 
   /** Returns this record as the members of a JSON object, without the enclosing braces. */
-  String fields() {
+  String toJsonFields() {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("principal", client.principal().toString());
     fields.put("address", client.host());

@@ -73,6 +73,7 @@ public final class AuditTrail {
 
   /**
    * Creates an empty queue.
+   *
    * @param isOn whether an audit topic is configured; if not, all records are dropped
    */
   public AuditTrail(World world, int nodeId, boolean isOn) {
@@ -91,34 +92,34 @@ public final class AuditTrail {
     return isOn;
   }
 
-  public void changed(AuditRecord record) {
+  public void recordChange(AuditRecord record) {
     if (isOn) {
-      add(budget(record), record, record.fields(), MAX_WAITING_CHARACTERS);
+      add(budget(record), record, record.toJsonFields(), MAX_WAITING_CHARACTERS);
     }
   }
 
   /** Records a change with an unknown outcome. A client without any ACL can cause one. */
-  public void mayHaveChanged(AuditRecord record) {
+  public void recordUnknownOutcome(AuditRecord record) {
     if (isOn) {
       boolean hasOwnShare =
           AuditCategory.of(record.api(), record.resource()) != AuditCategory.OTHERS;
       add(
           hasOwnShare ? budget(record) : ofUnknown,
           record,
-          record.fields(),
+          record.toJsonFields(),
           MAX_WAITING_CHARACTERS);
     }
   }
 
   /** Queues a record about a refused request. Identical refusals get one record per minute. */
-  public void refused(AuditRecord record) {
+  public void recordRefusal(AuditRecord record) {
     if (isOn) {
-      String fields = record.fields();
+      String fields = record.toJsonFields();
       Budget budget = budget(record);
-      if (budget.refusals().tryLog(record.source(), fields).isPresent()) {
+      if (budget.refusals().tryLog(record.rateLimitKey(), fields).isPresent()) {
         add(budget, record, fields, MAX_REFUSAL_CHARACTERS);
       } else {
-        omit(1);
+        countOmitted(1);
       }
     }
   }
@@ -137,17 +138,17 @@ public final class AuditTrail {
     try {
       if (closed
           || waitingCharacters + fields.length() > maxWaiting
-          || budget.records().take(record.client()).isEmpty()) {
-        omit(1);
+          || budget.records().tryAcquire(record.client()).isEmpty()) {
+        countOmitted(1);
       } else {
-        put(fields);
+        enqueue(fields);
       }
     } finally {
       monitor.unlock();
     }
   }
 
-  private void put(String fields) {
+  private void enqueue(String fields) {
     long nowMs = world.clock().wallTimeMillis();
     Instant time = Instant.ofEpochMilli(nowMs);
     Line line = new Line(nowMs, "{\"time\":\"%s\",\"node\":%s,%s}".formatted(time, nodeId, fields));
@@ -157,7 +158,7 @@ public final class AuditTrail {
   }
 
   /** Adds to the count of records that were dropped instead of being written to the audit topic. */
-  public void omit(int records) {
+  public void countOmitted(int records) {
     monitor.lock();
     try {
       // Clients are still served after close. Counting their records would keep the writer running.
@@ -171,9 +172,10 @@ public final class AuditTrail {
   /**
    * Removes and returns the oldest queued records, as many as fit into a batch. Blocks until there
    * are some.
+   *
    * @return an empty list once the trail is closed and drained
    */
-  public List<Line> next() {
+  public List<Line> awaitBatch() {
     monitor.lock();
     try {
       while (waiting.isEmpty() && !closed && !isCountDue()) {
@@ -184,11 +186,11 @@ public final class AuditTrail {
         }
       }
       if (isCountDue()) {
-        put("\"omitted\":" + omitted);
+        enqueue("\"omitted\":" + omitted);
         omitted = 0;
         countedNanos = world.clock().nanoTime();
       }
-      return take();
+      return drainBatch();
     } finally {
       monitor.unlock();
     }
@@ -198,7 +200,7 @@ public final class AuditTrail {
     return omitted > 0 && (closed || world.clock().nanoTime() - countedNanos >= PERIOD_NANOS);
   }
 
-  private List<Line> take() {
+  private List<Line> drainBatch() {
     List<Line> batch = new ArrayList<>();
     int characters = 0;
     while (!waiting.isEmpty() && characters < MAX_BATCH_CHARACTERS) {

@@ -31,6 +31,7 @@ public interface Auditor {
 
   /**
    * Returns the changes that a request asked for, with their outcomes from the response.
+   *
    * @param before this node's metadata image when the request arrived
    */
   Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before);
@@ -39,7 +40,8 @@ public interface Auditor {
    * Returns a request's changes, truncated to {@link #MAX_CHANGES} in all and {@link #MAX_REFUSED}
    * refused ones.
    */
-  default List<Change> list(ApiMessage request, ApiMessage response, ClusterImage before) {
+  default List<Change> changesWithinLimits(
+      ApiMessage request, ApiMessage response, ClusterImage before) {
     AtomicInteger refused = new AtomicInteger();
     return changes(request, response, before)
         .filter(change -> !change.isRefused() || refused.incrementAndGet() <= MAX_REFUSED)

@@ -32,19 +32,19 @@ public final class DelayedWatermark {
    * Runs an action within 5 ms. The action must not block, and must tolerate that its fetch has
    * already completed.
    */
-  void tell(Runnable action) {
+  void runAfterDelay(Runnable action) {
     lock.lock();
     try {
       waiting.add(action);
       if (waiting.size() == 1) {
-        clock.schedule(DELAY_NANOS, this::tellAll);
+        clock.schedule(DELAY_NANOS, this::runWaitingActions);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private void tellAll() {
+  private void runWaitingActions() {
     List<Runnable> told;
     lock.lock();
     try {

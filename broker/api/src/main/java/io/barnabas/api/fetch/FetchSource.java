@@ -14,7 +14,7 @@ public interface FetchSource<R extends FetchSource.Result> {
      * Returns whether the result has a high watermark or log start offset that the fetching
      * follower does not know yet.
      */
-    boolean hasNews();
+    boolean hasNewerOffsetsForFollower();
 
     /** Releases all files. */
     void close();
@@ -36,5 +36,5 @@ public interface FetchSource<R extends FetchSource.Result> {
   void listen(Runnable wake);
 
   /** Unregisters the callback that {@link #listen} has registered. */
-  void ignore();
+  void stopListening();
 }

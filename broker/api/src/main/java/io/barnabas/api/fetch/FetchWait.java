@@ -43,9 +43,10 @@ public final class FetchWait<R extends FetchSource.Result> {
 
   /**
    * Creates a delayed fetch, which waits only after {@link #start}.
+   *
    * @param source the partitions, which have been read once
    * @param response receives the final result and must close it; not called if the client has
-   * disconnected
+   *     disconnected
    * @param close closes the client's connection with a reason, if a bug prevents a response
    */
   public FetchWait(
@@ -67,8 +68,9 @@ public final class FetchWait<R extends FetchSource.Result> {
 
   /**
    * Starts waiting. Reads again at once if a replica has changed since the first read.
+   *
    * @param hasNews whether the first read found a newer high watermark or log start offset for a
-   * follower, which is then sent after a short delay
+   *     follower, which is then sent after a short delay
    */
   public void start(int maxWaitMs, boolean hasNews) {
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(maxWaitMs);
@@ -76,7 +78,7 @@ public final class FetchWait<R extends FetchSource.Result> {
     timer = world.clock().schedule(waitNanos, this::expire);
     source.listen(this::wake);
     if (hasNews) {
-      delayedWatermark.tell(this::expire);
+      delayedWatermark.runAfterDelay(this::expire);
     }
     if (state.get() == State.ENDED) {
       release();
@@ -148,8 +150,8 @@ public final class FetchWait<R extends FetchSource.Result> {
       return;
     }
     result.close();
-    if (result.hasNews()) {
-      delayedWatermark.tell(this::expire);
+    if (result.hasNewerOffsetsForFollower()) {
+      delayedWatermark.runAfterDelay(this::expire);
     }
     long leftNanos = deadlineNanos - world.clock().nanoTime();
     if (minBytes > 1 && leftNanos > 0) {
@@ -182,6 +184,6 @@ public final class FetchWait<R extends FetchSource.Result> {
     if (set != null) {
       set.cancel();
     }
-    source.ignore();
+    source.stopListening();
   }
 }

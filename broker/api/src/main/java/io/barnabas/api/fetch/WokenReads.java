@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class WokenReads {
   static final int MAX_RUNNING = 128;
-  private static final long LOOK_NANOS = 25_000_000;
+  private static final long STALL_CHECK_NANOS = 25_000_000;
 
   /**
    * The number of consecutive checks without a finished read that count as a stall. Counting checks
    * instead of time makes a garbage collection pause count only once.
    */
-  private static final int STALL_LOOKS = 10;
+  private static final int CHECKS_UNTIL_STALL = 10;
 
   /**
    * A read that runs on its own virtual thread. It must call {@code endTurn} exactly once to free
@@ -56,7 +56,7 @@ public final class WokenReads {
       AtomicInteger turns = running;
       if (turns.getAndUpdate(count -> Math.min(count + 1, MAX_RUNNING)) == MAX_RUNNING) {
         if (watching.compareAndSet(false, true)) {
-          lookLater(ended.get(), 0);
+          scheduleStallCheck(ended.get(), 0);
         }
         return;
       }
@@ -75,14 +75,14 @@ public final class WokenReads {
     startQueued();
   }
 
-  private void lookLater(long endedBefore, int looks) {
-    var _ = world.clock().schedule(LOOK_NANOS, () -> look(endedBefore, looks + 1));
+  private void scheduleStallCheck(long endedBefore, int looks) {
+    var _ = world.clock().schedule(STALL_CHECK_NANOS, () -> checkForStall(endedBefore, looks + 1));
   }
 
-  private void look(long endedBefore, int looks) {
+  private void checkForStall(long endedBefore, int looks) {
     if (ended.get() == endedBefore) {
-      if (looks < STALL_LOOKS) {
-        lookLater(endedBefore, looks);
+      if (looks < CHECKS_UNTIL_STALL) {
+        scheduleStallCheck(endedBefore, looks);
         return;
       }
       running = new AtomicInteger();

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * Executes client requests that other nodes forward in an Envelope (version 0), while this node is
  * the active controller. Otherwise it changes nothing and returns NOT_CONTROLLER. The response
  * carries the version of the metadata image from which it was built.
+ *
  * <p>One connection carries the requests of many clients, so a bad request never closes it. The
  * handler trusts the principal in the Envelope, so it must only be served on inter-node listeners.
  */
@@ -40,6 +41,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
 
   /**
    * Creates a handler for the forwarded requests for which {@code handlers} returns a handler.
+   *
    * @param admission authorizes the original clients
    */
   public EnvelopeHandler(
@@ -77,7 +79,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
       SecurityImage acls = controller.image().security();
       Errors error = admission.admit(client, request.clientId(), request.api());
       if (error == Errors.NONE) {
-        carryOut(handler, request, client, acls, call);
+        executeEnclosedRequest(handler, request, client, acls, call);
       } else {
         respond(request, EnvelopeResponses.refusal(request, error), acls, call);
       }
@@ -104,14 +106,14 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     call.respond(new EnvelopeResponseData().setErrorCode(error.code()));
   }
 
-  private void carryOut(
+  private void executeEnclosedRequest(
       ApiHandler<?> handler,
       EnclosedRequest request,
       Client client,
       SecurityImage acls,
       Call call) {
     CompletableFuture<ApiMessage> _ =
-        Forwarder.here(handler, request, client, admission.access(client, request.api()))
+        Forwarder.executeLocally(handler, request, client, admission.access(client, request.api()))
             .whenComplete((response, failure) -> {
               if (response == null) {
                 LOG.error("A defect: {} could not be answered", request.api(), failure);
@@ -126,6 +128,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
    * Sends the response in an Envelope. An authorization failure is sent only after the quorum has
    * confirmed that the ACLs were current, because this node may have been deposed, or may not have
    * applied the previous leader's entries yet.
+   *
    * @param acls the ACLs with which the request was checked
    */
   private void respond(
@@ -137,11 +140,11 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
         return;
       }
       EnvelopeResponseData enclosed =
-          EnvelopeResponses.enclose(request, response, controller.image().version());
-      if (errors.isEmpty() || !errors.stream().allMatch(EnvelopeHandler::isByAcls)) {
+          EnvelopeResponses.wrapInEnvelope(request, response, controller.image().version());
+      if (errors.isEmpty() || !errors.stream().allMatch(EnvelopeHandler::isAuthorizationError)) {
         call.respond(enclosed);
       } else if (controller.isActive()) {
-        respondIfNewest(enclosed, acls, call);
+        respondIfAclsAreCurrent(enclosed, acls, call);
       } else {
         refuse(call, Errors.NOT_CONTROLLER);
       }
@@ -151,12 +154,13 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     }
   }
 
-  private static boolean isByAcls(Errors error) {
+  private static boolean isAuthorizationError(Errors error) {
     return error.exception() instanceof AuthorizationException;
   }
 
   @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
-  private void respondIfNewest(EnvelopeResponseData refusal, SecurityImage acls, Call call) {
+  private void respondIfAclsAreCurrent(
+      EnvelopeResponseData refusal, SecurityImage acls, Call call) {
     CompletableFuture<Void> _ =
         controller
             .readBarrier()

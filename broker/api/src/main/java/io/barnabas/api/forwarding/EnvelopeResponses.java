@@ -24,7 +24,7 @@ final class EnvelopeResponses {
    * Serializes a response with its header into an Envelope response, and adds the version of the
    * metadata image.
    */
-  static EnvelopeResponseData enclose(
+  static EnvelopeResponseData wrapInEnvelope(
       EnclosedRequest request, ApiMessage response, long imageVersion) {
     short version = request.version();
     ResponseHeader header =
@@ -42,9 +42,10 @@ final class EnvelopeResponses {
 
   /**
    * Parses the client's response out of an Envelope response.
+   *
    * @throws RuntimeException if it is malformed
    */
-  static ApiMessage disclose(EnvelopeResponseData envelope, ApiKeys api, short version) {
+  static ApiMessage unwrapResponse(EnvelopeResponseData envelope, ApiKeys api, short version) {
     ByteBuffer bytes = envelope.responseData().duplicate();
     ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
     ApiMessage response = api.messageType.newResponse();

@@ -89,19 +89,19 @@ final class ForwardedRequest {
   }
 
   void start() {
-    tryIt(true);
+    attempt(true);
   }
 
-  private void tryIt(boolean first) {
+  private void attempt(boolean first) {
     if (!first && TimeUnit.NANOSECONDS.toMillis(leftNanos()) <= 0) {
       refuse(Errors.REQUEST_TIMED_OUT);
       return;
     }
     try {
       switch (forwarder.destination()) {
-        case Destination.Here() -> here();
-        case Destination.There(InetSocketAddress address) -> there(address);
-        case Destination.Unknown() -> later();
+        case Destination.Here() -> executeLocally();
+        case Destination.There(InetSocketAddress address) -> sendToController(address);
+        case Destination.Unknown() -> retryAfterPause();
       }
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
@@ -114,7 +114,7 @@ final class ForwardedRequest {
     return deadlineNanos - forwarder.world().clock().nanoTime();
   }
 
-  private void later() {
+  private void retryAfterPause() {
     Clock.Timer _ =
         forwarder
             .world()
@@ -126,7 +126,7 @@ final class ForwardedRequest {
                     forwarder
                         .world()
                         .threads()
-                        .startVirtual("barnabas-forward", () -> tryIt(false)));
+                        .startVirtual("barnabas-forward", () -> attempt(false)));
   }
 
   private void refuse(Errors error) {
@@ -139,11 +139,11 @@ final class ForwardedRequest {
     }
   }
 
-  private void here() {
+  private void executeLocally() {
     CompletableFuture<ApiMessage> _ =
-        Forwarder.here(handler, request, client, access)
+        Forwarder.executeLocally(handler, request, client, access)
             .whenComplete((message, failure) ->
-                settling(() -> {
+                runOrRespondWithError(() -> {
                   if (message == null) {
                     response.completeExceptionally(failure);
                   } else {
@@ -156,7 +156,7 @@ final class ForwardedRequest {
    * Runs a step that processes the controller's response. An exception, which the future would
    * swallow, is logged and becomes UNKNOWN_SERVER_ERROR.
    */
-  private void settling(Runnable step) {
+  private void runOrRespondWithError(Runnable step) {
     try {
       step.run();
     } catch (RuntimeException e) {
@@ -168,30 +168,30 @@ final class ForwardedRequest {
   private void finishUnlessNotController(ApiMessage message) {
     if (leftNanos() > 0
         && EnvelopeResponses.saysNotController(message, request.api(), request.version())) {
-      later();
+      retryAfterPause();
     } else {
       response.complete(message);
     }
   }
 
-  private void there(InetSocketAddress address) {
+  private void sendToController(InetSocketAddress address) {
     Peers peers = forwarder.peers(request.api());
     CompletableFuture<ApiMessage> reply =
         way == Way.DIRECT
             ? peers.send(address, request.api(), request.version(), request.message(), leftMs())
-            : inTime(peers.versions(address))
+            : limitToDeadline(peers.versions(address))
                 .thenCompose(versions ->
                     peers.send(
                         address, ApiKeys.ENVELOPE, ENVELOPE_VERSION, envelope(versions), leftMs()));
     CompletableFuture<ApiMessage> _ =
         reply.whenComplete((message, failure) ->
-            settling(() -> {
+            runOrRespondWithError(() -> {
               if (message instanceof EnvelopeResponseData opened) {
-                disclose(opened);
+                onEnvelopeResponse(opened);
               } else if (message != null) {
                 finishUnlessNotController(message);
               } else {
-                failed(failure);
+                onSendFailure(failure);
               }
             }));
   }
@@ -200,7 +200,7 @@ final class ForwardedRequest {
    * Returns a future with the outcome of the given one, which fails as not sent if the request's
    * deadline passes first.
    */
-  private <T> CompletableFuture<T> inTime(CompletableFuture<T> other) {
+  private <T> CompletableFuture<T> limitToDeadline(CompletableFuture<T> other) {
     return Futures.within(
         forwarder.world().clock(),
         leftNanos(),
@@ -216,6 +216,7 @@ final class ForwardedRequest {
   /**
    * Builds the Envelope, with the request in the newest version that the active controller also
    * supports, because the two nodes may run different releases.
+   *
    * @throws UnsupportedVersionException if no common version can express the request
    */
   private EnvelopeRequestData envelope(PeerVersions versions) {
@@ -232,10 +233,10 @@ final class ForwardedRequest {
         .setClientHostAddress(Principals.address(client.remoteAddress()));
   }
 
-  private void failed(Throwable failure) {
+  private void onSendFailure(Throwable failure) {
     Throwable cause = FutureFailures.cause(failure);
     if (cause instanceof NotSentException) {
-      later();
+      retryAfterPause();
     } else if (cause instanceof UnsupportedVersionException) {
       LOG.warn("A client's {} cannot be forwarded: {}", request.api(), cause.getMessage());
       refuse(Errors.UNSUPPORTED_VERSION);
@@ -245,16 +246,17 @@ final class ForwardedRequest {
     }
   }
 
-  private void disclose(EnvelopeResponseData envelope) {
+  private void onEnvelopeResponse(EnvelopeResponseData envelope) {
     Errors error = Errors.forCode(envelope.errorCode());
     if (error == Errors.NOT_CONTROLLER) {
-      later();
+      retryAfterPause();
     } else if (error != Errors.NONE) {
       LOG.warn("The active controller refused a client's {}: {}", request.api(), error);
       refuse(Errors.UNKNOWN_SERVER_ERROR);
     } else {
-      ApiMessage message = EnvelopeResponses.disclose(envelope, request.api(), enclosedVersion);
-      finishWhenSeen(message, EnvelopeResponses.imageVersion(envelope).orElse(0));
+      ApiMessage message =
+          EnvelopeResponses.unwrapResponse(envelope, request.api(), enclosedVersion);
+      respondWhenImageArrives(message, EnvelopeResponses.imageVersion(envelope).orElse(0));
     }
   }
 
@@ -262,7 +264,7 @@ final class ForwardedRequest {
    * Responds once this node's metadata image has reached the given version, so that the client can
    * read its own change from this node.
    */
-  private void finishWhenSeen(ApiMessage message, long imageVersion) {
+  private void respondWhenImageArrives(ApiMessage message, long imageVersion) {
     Clock.Timer timer =
         forwarder
             .world()

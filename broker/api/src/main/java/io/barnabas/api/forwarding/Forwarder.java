@@ -39,9 +39,10 @@ public final class Forwarder {
   /**
    * The connections to the active controller. Only the forwarder uses them, but their creator
    * closes them.
+   *
    * @param usual for requests with quick responses
    * @param slow for requests that may wait for other nodes. Responses arrive in order, so a slow
-   * one would delay those behind it
+   *     one would delay those behind it
    */
   public record Connections(Peers usual, Peers slow) {}
 
@@ -55,6 +56,7 @@ public final class Forwarder {
 
   /**
    * Creates an idle forwarder.
+   *
    * @param peerListener the value of inter.broker.listener.name
    * @param admission authorizes the clients
    */
@@ -75,35 +77,37 @@ public final class Forwarder {
 
   /**
    * Has the active controller execute a client's request.
+   *
    * @param handler executes the request if this node is the active controller
    * @return the response; the future fails only if none can be built, and the caller must then
-   * disconnect the client
+   *     disconnect the client
    */
   public CompletableFuture<ApiMessage> forward(
       ApiHandler<?> handler, EnclosedRequest request, Client client) {
     Access access = admission.access(client, request.api());
-    return carryOut(handler, request, client, access, Way.ENVELOPE);
+    return startForwarding(handler, request, client, access, Way.ENVELOPE);
   }
 
   /**
    * Has the active controller execute a request that this node itself makes, without ACL checks on
    * this node.
+   *
    * @return the response, which contains an error if no controller becomes active in time
    */
-  public CompletableFuture<ApiMessage> ask(
+  public CompletableFuture<ApiMessage> forwardOwnRequest(
       ApiHandler<?> handler, EnclosedRequest request, Client self) {
-    return carryOut(handler, request, self, Access.UNLIMITED, Way.DIRECT);
+    return startForwarding(handler, request, self, Access.UNLIMITED, Way.DIRECT);
   }
 
   /**
    * Runs a handler on this node, whether or not it is the active controller, and returns its
    * response. The future fails only because of a bug.
    */
-  public static CompletableFuture<ApiMessage> here(
+  public static CompletableFuture<ApiMessage> executeLocally(
       ApiHandler<?> handler, EnclosedRequest request, Client client, Access access) {
     CapturedCall call = new CapturedCall(request.version(), request.clientId(), client, access);
     try {
-      ofAny(handler).handle(request.message(), call);
+      castToAnyMessage(handler).handle(request.message(), call);
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       return CompletableFuture.failedFuture(e);
@@ -116,11 +120,11 @@ public final class Forwarder {
    * own API.
    */
   @SuppressWarnings("unchecked")
-  static ApiHandler<ApiMessage> ofAny(ApiHandler<?> handler) {
+  static ApiHandler<ApiMessage> castToAnyMessage(ApiHandler<?> handler) {
     return (ApiHandler<ApiMessage>) handler;
   }
 
-  private CompletableFuture<ApiMessage> carryOut(
+  private CompletableFuture<ApiMessage> startForwarding(
       ApiHandler<?> handler, EnclosedRequest request, Client client, Access access, Way way) {
     if (underWay.incrementAndGet() > MAX_UNDER_WAY) {
       underWay.decrementAndGet();

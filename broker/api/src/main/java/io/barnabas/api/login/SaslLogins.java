@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Authenticates HTTP clients by running a SASL exchange in memory against the node's listeners, so
  * that the same code checks HTTP clients and Kafka clients. Thread-safe.
+ *
  * @param listeners the SASL listeners by name, the preferred one first
  * @param service the name of the HTTP service in log lines about failed sign-ins
  */
@@ -93,7 +94,7 @@ public record SaslLogins(
         }
       }
     }
-    failed(
+    logFailedSignIn(
         peer,
         reasons.isEmpty() ? "no listener takes such credentials" : String.join("; ", reasons));
     return Optional.empty();
@@ -106,7 +107,7 @@ public record SaslLogins(
   private Optional<Login> logIn(Credentials credentials, String listener, String mechanism)
       throws RefusedAuthenticationException, SaslException {
     // Read before the exchange, so that a concurrent password change invalidates this login.
-    Optional<StoredScramCredential> stored = stored(credentials, mechanism);
+    Optional<StoredScramCredential> stored = storedScramCredential(credentials, mechanism);
     SaslExchange exchange = servers(listener).begin(mechanism).orElseThrow();
     switch (credentials) {
       case Token given -> {
@@ -137,11 +138,12 @@ public record SaslLogins(
    * session has not expired.
    */
   public boolean isCurrent(Login login) {
-    return login.stored().equals(stored(login.credentials(), login.mechanism()))
+    return login.stored().equals(storedScramCredential(login.credentials(), login.mechanism()))
         && login.endNanos().stream().allMatch(endNanos -> endNanos - clock.nanoTime() > 0);
   }
 
-  private Optional<StoredScramCredential> stored(Credentials credentials, String mechanism) {
+  private Optional<StoredScramCredential> storedScramCredential(
+      Credentials credentials, String mechanism) {
     if (!(credentials instanceof UserPassword given)) {
       return Optional.empty();
     }
@@ -153,7 +155,7 @@ public record SaslLogins(
     return Objects.requireNonNull(listeners.get(listener));
   }
 
-  private void failed(InetAddress peer, String reason) {
+  private void logFailedSignIn(InetAddress peer, String reason) {
     String host = peer.getHostAddress();
     String line = "A sign-in to %s from %s failed: %s".formatted(service, host, reason);
     if (failures.tryLog(host, line).isPresent()) {

@@ -28,9 +28,10 @@ public final class SignInLimit {
   /**
    * Counts a sign-in attempt before it is checked, so that parallel attempts cannot exceed the
    * limit.
+   *
    * @throws SignInException if the limit is reached
    */
-  public void pay(InetAddress peer, Credentials credentials) {
+  public void chargeAttempt(InetAddress peer, Credentials credentials) {
     if (ofAddress.tryTake(peer.getHostAddress())) {
       if (ofUser.tryTake(key(peer, credentials))) {
         return;

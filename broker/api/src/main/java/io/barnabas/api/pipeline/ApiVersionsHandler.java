@@ -26,6 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles ApiVersions: reports the APIs and versions that a listener serves, and the cluster's
  * feature levels.
+ *
  * <p>Versions 0 to 5. Version 1 has a throttle time; 2 changed nothing; 3 has the client's name and
  * version, tagged fields and features; 4 allows features to begin at level 0; 5 names the cluster
  * and node that the client expects, and the node refuses a mismatch.
@@ -50,6 +51,7 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
 
   /**
    * Creates a handler that advertises ApiVersions and the given APIs.
+   *
    * @param image supplies the metadata image, or empty while a starting node has none
    */
   public ApiVersionsHandler(
@@ -78,20 +80,21 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
     ApiVersionsResponseData response = new ApiVersionsResponseData();
     if (call.version() >= 3 && ClientSoftware.of(request).isEmpty()) {
       call.respond(response.setErrorCode(Errors.INVALID_REQUEST.code()));
-    } else if (call.version() >= 5 && isForAnother(request)) {
+    } else if (call.version() >= 5 && isForAnotherClusterOrNode(request)) {
       call.respond(response.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
     } else {
-      call.respond(all(response, call.version()));
+      call.respond(addApisAndFeatures(response, call.version()));
     }
   }
 
-  private boolean isForAnother(ApiVersionsRequestData request) {
+  private boolean isForAnotherClusterOrNode(ApiVersionsRequestData request) {
     String asked = request.clusterId();
     return (asked != null && image.get().filter(now -> !asked.equals(now.clusterId())).isPresent())
         || (request.nodeId() >= 0 && request.nodeId() != nodeId);
   }
 
-  private ApiVersionsResponseData all(ApiVersionsResponseData response, short version) {
+  private ApiVersionsResponseData addApisAndFeatures(
+      ApiVersionsResponseData response, short version) {
     SupportedFeatureKeyCollection supported = new SupportedFeatureKeyCollection();
     for (FeatureRange range : Features.supported()) {
       // Older clients do not accept level 0.

@@ -41,7 +41,8 @@ final class AuditInterceptor<Q extends ApiMessage> extends Handler<Q> {
         new InterceptedCall(
             call,
             response -> {
-              log.responded(call.client(), api(), auditor.list(request, response, before));
+              log.logChanges(
+                  call.client(), api(), auditor.changesWithinLimits(request, response, before));
               call.respond(response);
             }));
   }

@@ -64,7 +64,7 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
    * Returns whether responses of this API are limited. These are the read APIs whose response size
    * depends on what users have created.
    */
-  static boolean limits(ApiKeys api) {
+  static boolean appliesTo(ApiKeys api) {
     return switch (api) {
       case METADATA,
           DESCRIBE_LOG_DIRS,
@@ -93,11 +93,12 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
         request,
         call.clientId().startsWith(Client.CONSOLE_ID_PREFIX)
             ? new InterceptedCall(
-                call, response -> call.respond(limited(request, response, call.version())))
+                call,
+                response -> call.respond(replaceIfTooLarge(request, response, call.version())))
             : call);
   }
 
-  ApiMessage limited(Q request, ApiMessage response, short version) {
+  ApiMessage replaceIfTooLarge(Q request, ApiMessage response, short version) {
     try {
       response.addSize(new LimitedSize(limitBytes), new ObjectSerializationCache(), version);
       return response;

@@ -35,6 +35,7 @@ public final class InternalClient {
 
   /**
    * Creates a client that may be used once the pipeline has its routes.
+   *
    * @param amongNodes the world whose network connects to other nodes
    * @param peerListener the value of inter.broker.listener.name
    */
@@ -83,6 +84,7 @@ public final class InternalClient {
 
   /**
    * Creates a separate set of connections to brokers. Each is opened by its first request.
+   *
    * @param clientId the prefix of the client ID, to which this node's ID is appended
    */
   public Brokers toBrokers(String clientId, PeerLimits limits) {
@@ -108,7 +110,7 @@ public final class InternalClient {
         int broker, ApiKeys api, short version, ApiMessage request, int timeoutMs) {
       // Report queries, which travel in DescribeCluster, are served only over a real connection.
       if (broker == nodeId && api != ApiKeys.DESCRIBE_CLUSTER) {
-        return Forwarder.here(
+        return Forwarder.executeLocally(
             pipeline.route(api).handler(),
             new EnclosedRequest(api, version, 0, "node-" + nodeId, request),
             SELF,

@@ -30,6 +30,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 /**
  * Enforces the request_percentage quota on the time that a client's requests take. A request is
  * executed at once, but if the client is over its quota, its next request is delayed.
+ *
  * <p>Also pauses clients to which the active controller has returned a throttle time, because only
  * this node has their connections.
  */
@@ -59,9 +60,9 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
 
   @Override
   public void handle(Q request, Call call) {
-    Call pausing = OF_CONTROLLER.contains(api()) ? pausingByResponse(call) : call;
+    Call pausing = OF_CONTROLLER.contains(api()) ? throttleAsResponseSays(call) : call;
     Optional<Quota> quota =
-        isOfNode(request) && call.access().mayBeNode()
+        claimsToBeFromNode(request) && call.access().mayBeNode()
             ? Optional.empty()
             : quotas.find(QuotaKind.REQUEST, call);
     if (quota.isEmpty()) {
@@ -69,7 +70,9 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
       return;
     }
     long pauseNanos = quota.get().pause(quota.get().owedNanos());
-    long workNanos = workNanos(request, pauseNanos > 0 ? pausing(pausing, pauseNanos) : pausing);
+    long workNanos =
+        handleAndMeasureNanos(
+            request, pauseNanos > 0 ? throttleCall(pausing, pauseNanos) : pausing);
     charge(quota.get(), workNanos);
   }
 
@@ -80,10 +83,10 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
   /**
    * Runs the handler, and returns the time that it took, excluding the time that it spent waiting.
    */
-  private long workNanos(Q request, Call call) {
+  private long handleAndMeasureNanos(Q request, Call call) {
     long begin = clock.nanoTime();
     AtomicLong waitedNanos = new AtomicLong();
-    handler.handle(request, InterceptedCall.hearingWaits(call, waitedNanos::addAndGet));
+    handler.handle(request, InterceptedCall.observingWaits(call, waitedNanos::addAndGet));
     return clock.nanoTime() - begin - waitedNanos.get();
   }
 
@@ -91,7 +94,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
    * Returns whether a request claims to come from another node. Such requests are exempt from
    * client quotas if the sender may be a node.
    */
-  private static boolean isOfNode(ApiMessage request) {
+  private static boolean claimsToBeFromNode(ApiMessage request) {
     return switch (request) {
       case FetchRequestData fetch -> FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch));
       case ListOffsetsRequestData offsets -> offsets.replicaId() != NO_REPLICA;
@@ -108,7 +111,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
     };
   }
 
-  private Call pausing(Call call, long pauseNanos) {
+  private Call throttleCall(Call call, long pauseNanos) {
     call.holdFor(pauseNanos);
     int pauseMs = (int) TimeUnit.NANOSECONDS.toMillis(pauseNanos);
     return new InterceptedCall(
@@ -119,7 +122,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
         });
   }
 
-  private Call pausingByResponse(Call call) {
+  private Call throttleAsResponseSays(Call call) {
     return new InterceptedCall(
         call,
         response -> {

@@ -66,6 +66,7 @@ public final class RequestPipeline {
   /**
    * Creates a pipeline without routes. They are added by {@link #install}, because features need
    * the pipeline for their construction.
+   *
    * @param forwarder empty on a standalone node, which is always the active controller
    */
   public RequestPipeline(
@@ -85,6 +86,7 @@ public final class RequestPipeline {
 
   /**
    * Registers the routes and internal topics of all features. Called once, before they start.
+   *
    * @throws IllegalArgumentException if two features serve the same API
    */
   public void install(List<Feature> features) {
@@ -119,7 +121,7 @@ public final class RequestPipeline {
   }
 
   /** The route of the operation in a request; empty if it carries none. */
-  private Optional<Route<?>> ofOperation(Route<?> carrier, ApiMessage request) {
+  private Optional<Route<?>> findOperationRoute(Route<?> carrier, ApiMessage request) {
     return TaggedField.anyIn(request)
         ? table().route(carrier.handler(), request)
         : Optional.empty();
@@ -127,13 +129,13 @@ public final class RequestPipeline {
 
   private Route<?> route(EnclosedRequest request) {
     Route<?> carrier = route(request.api());
-    return ofOperation(carrier, request.message()).orElse(carrier);
+    return findOperationRoute(carrier, request.message()).orElse(carrier);
   }
 
   /** The handler of a request that another node has forwarded; empty if that is not allowed. */
-  private Optional<ApiHandler<?>> ofForwarded(EnclosedRequest request) {
+  private Optional<ApiHandler<?>> findForwardedHandler(EnclosedRequest request) {
     return Optional.ofNullable(routesByApi.get(request.api()))
-        .<Route<?>>map(route -> ofOperation(route, request.message()).orElse(route))
+        .<Route<?>>map(route -> findOperationRoute(route, request.message()).orElse(route))
         .filter(route -> route.scope() == Scope.FORWARDED)
         .map(Route::handler);
   }
@@ -141,48 +143,51 @@ public final class RequestPipeline {
   /**
    * Builds the handler chains, and returns a function from a listener's name to the handlers that
    * it serves.
+   *
    * @param listenersForNodes the listeners that also serve the APIs between nodes
    */
-  public Function<String, Map<ApiKeys, ? extends ApiHandler<?>>> byListener(
+  public Function<String, Map<ApiKeys, ? extends ApiHandler<?>>> handlersByListener(
       int nodeId, Set<String> listenersForNodes, String controllerListener) {
     List<ApiHandler<?>> forClients = chains(Scope.LOCAL);
     forClients.addAll(chains(Scope.FORWARDED));
     List<ApiHandler<?>> forNodes = new ArrayList<>(forClients);
     if (forwarder.isPresent()) {
       forNodes.addAll(handlers(Scope.BETWEEN_NODES));
-      forNodes.add(new EnvelopeHandler(controller, admission, this::ofForwarded));
+      forNodes.add(new EnvelopeHandler(controller, admission, this::findForwardedHandler));
     }
     Map<String, Map<ApiKeys, ApiHandler<?>>> byName = new HashMap<>();
-    Map<ApiKeys, ApiHandler<?>> ofNodes = byApi(forNodes, metered(versions(forNodes, nodeId)));
+    Map<ApiKeys, ApiHandler<?>> ofNodes =
+        byApi(forNodes, withRequestQuota(versions(forNodes, nodeId)));
     listenersForNodes.forEach(listener -> byName.put(listener, ofNodes));
     byName.put(ControllerEndpoints.REVERSE_LISTENER, ofNodes);
-    List<ApiHandler<?>> ofController = ofController(forNodes);
+    List<ApiHandler<?>> ofController = controllerListenerHandlers(forNodes);
     byName.put(controllerListener, byApi(ofController, versions(ofController, nodeId)));
-    Map<ApiKeys, ApiHandler<?>> others = byApi(forClients, metered(versions(forClients, nodeId)));
+    Map<ApiKeys, ApiHandler<?>> others =
+        byApi(forClients, withRequestQuota(versions(forClients, nodeId)));
     return listener -> byName.getOrDefault(listener, others);
   }
 
   private <Q extends ApiMessage> ApiHandler<Q> chain(Route<Q> route) {
-    ApiHandler<Q> next = afterQuota(route);
+    ApiHandler<Q> next = chainAfterQuota(route);
     if (CARRIERS.contains(next.api()) && route.scope() != Scope.CONTROLLER_LISTENER) {
       next =
           new OperationInterceptor<>(
-              request -> ofOperation(route, request).map(this::afterQuota), next);
+              request -> findOperationRoute(route, request).map(this::chainAfterQuota), next);
     }
-    return metered(next);
+    return withRequestQuota(next);
   }
 
   /**
    * Builds the part of a route's chain that follows the quota check: audit, the console's size
    * limit, the arrival step, forwarding, and the handler.
    */
-  private <Q extends ApiMessage> ApiHandler<Q> afterQuota(Route<Q> route) {
+  private <Q extends ApiMessage> ApiHandler<Q> chainAfterQuota(Route<Q> route) {
     ApiHandler<Q> next = route.handler();
     if (route.scope() == Scope.FORWARDED && forwarder.isPresent()) {
       next = new ForwardInterceptor<>(forwarder.get(), next);
     }
     next = route.arrival().apply(next);
-    if (ConsoleLimitInterceptor.limits(next.api())) {
+    if (ConsoleLimitInterceptor.appliesTo(next.api())) {
       next = new ConsoleLimitInterceptor<>(next, SharedDeclarations.CONSOLE.bytes());
     }
     if (route.auditor().isPresent()) {
@@ -191,7 +196,7 @@ public final class RequestPipeline {
     return next;
   }
 
-  private <Q extends ApiMessage> ApiHandler<Q> metered(ApiHandler<Q> next) {
+  private <Q extends ApiMessage> ApiHandler<Q> withRequestQuota(ApiHandler<Q> next) {
     return new QuotaInterceptor<>(world.clock(), quotas, next);
   }
 
@@ -214,7 +219,7 @@ public final class RequestPipeline {
    * Selects the handlers for the controller listener: the APIs that Kafka serves there, except the
    * Fetch of its quorum. The absence of Metadata tells clients that this is not a broker.
    */
-  private List<ApiHandler<?>> ofController(List<ApiHandler<?>> all) {
+  private List<ApiHandler<?>> controllerListenerHandlers(List<ApiHandler<?>> all) {
     Map<ApiKeys, ApiHandler<?>> served = new EnumMap<>(ApiKeys.class);
     all.stream()
         .filter(each -> each.api().inScope(ListenerType.CONTROLLER) && each.api() != ApiKeys.FETCH)
@@ -263,15 +268,16 @@ public final class RequestPipeline {
     return forwarder
         .map(present -> present.forward(handler, request, client))
         .orElseGet(() ->
-            Forwarder.here(handler, request, client, admission.access(client, request.api())));
+            Forwarder.executeLocally(
+                handler, request, client, admission.access(client, request.api())));
   }
 
   /** Has the active controller carry out a request of this node itself. */
   CompletableFuture<ApiMessage> forwardOwn(EnclosedRequest request, Client self) {
     ApiHandler<?> handler = route(request).handler();
     return forwarder
-        .map(present -> present.ask(handler, request, self))
-        .orElseGet(() -> Forwarder.here(handler, request, self, Access.UNLIMITED));
+        .map(present -> present.forwardOwnRequest(handler, request, self))
+        .orElseGet(() -> Forwarder.executeLocally(handler, request, self, Access.UNLIMITED));
   }
 
   /**
@@ -286,8 +292,8 @@ public final class RequestPipeline {
     }
     ClusterImage before = image();
     return response.thenApply(message -> {
-      List<Change> changes = auditor.get().list(request.message(), message, before);
-      audit.responded(
+      List<Change> changes = auditor.get().changesWithinLimits(request.message(), message, before);
+      audit.logChanges(
           client, request.api(), changes.stream().filter(change -> !change.isRefused()).toList());
       return message;
     });

@@ -54,13 +54,13 @@ public final class TopicCreator {
    * Starts auto-creating a topic with a client's ACLs and quotas, without waiting. The client finds
    * the topic when it retries.
    */
-  public void begin(String name, Call call) {
-    begin(name, Optional.of(call));
+  public void startCreating(String name, Call call) {
+    startCreating(name, Optional.of(call));
   }
 
   /** Begins to create a topic that this node itself needs. */
-  public void begin(String name) {
-    begin(name, Optional.empty());
+  public void startCreating(String name) {
+    startCreating(name, Optional.empty());
   }
 
   /**
@@ -69,18 +69,18 @@ public final class TopicCreator {
    * @return completes when it was created, or refused
    */
   public CompletableFuture<Void> create(String name) {
-    begin(name);
+    startCreating(name);
     return underWay.getOrDefault(name, CompletableFuture.completedFuture(null));
   }
 
-  private void begin(String name, Optional<Call> call) {
+  private void startCreating(String name, Optional<Call> call) {
     if (underWay.size() >= MAX_UNDER_WAY
         || underWay.putIfAbsent(name, new CompletableFuture<>()) != null) {
       return;
     }
     ClusterImage image = pipeline.image();
     Optional<InternalTopic> internal = pipeline.topic(name);
-    if (internal.isPresent() && internal.get().isInTheWay().test(image)) {
+    if (internal.isPresent() && internal.get().mustBeRecreated().test(image)) {
       delete(image.topicByName(name).orElseThrow());
       return;
     }
@@ -89,17 +89,18 @@ public final class TopicCreator {
             .setName(name)
             .setNumPartitions(DEFAULT)
             .setReplicationFactor((short) DEFAULT);
-    internal.ifPresent(declared -> describe(declared, image, topic));
+    internal.ifPresent(declared -> applyDeclaration(declared, image, topic));
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
     request.topics().add(topic);
     CompletableFuture<ApiMessage> _ =
         call.map(asker -> client.sendToControllerFor(asker, request))
             .orElseGet(() -> client.sendToController(request))
-            .whenComplete(
-                (response, failure) -> ended(name, (CreateTopicsResponseData) response, failure));
+            .whenComplete((response, failure) ->
+                onCreateResponse(name, (CreateTopicsResponseData) response, failure));
   }
 
-  private static void describe(InternalTopic declared, ClusterImage image, CreatableTopic topic) {
+  private static void applyDeclaration(
+      InternalTopic declared, ClusterImage image, CreatableTopic topic) {
     topic
         .setNumPartitions(declared.partitions())
         .setReplicationFactor((short) declared.replicationFactor().applyAsInt(image));
@@ -121,19 +122,19 @@ public final class TopicCreator {
             .setTimeoutMs(TIMEOUT_MS)
             .setTopics(List.of(new DeleteTopicState().setName(null).setTopicId(topic.id())));
     CompletableFuture<ApiMessage> _ =
-        client.sendToController(request).whenComplete((_, _) -> end(topic.name()));
+        client.sendToController(request).whenComplete((_, _) -> markFinished(topic.name()));
   }
 
-  private void end(String name) {
+  private void markFinished(String name) {
     CompletableFuture<Void> ended = underWay.remove(name);
     if (ended != null) {
       ended.complete(null);
     }
   }
 
-  private void ended(
+  private void onCreateResponse(
       String name, @Nullable CreateTopicsResponseData response, @Nullable Throwable failure) {
-    end(name);
+    markFinished(name);
     List<CreatableTopicResult> refusals =
         response == null
             ? List.of()

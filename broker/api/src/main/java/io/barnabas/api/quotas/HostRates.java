@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connection_creation_rate quotas of IP addresses, in connections per second. Quotas for host
  * names are ignored, because a lookup could be slow and could differ between nodes.
+ *
  * @param ofOthers the rate for addresses without their own quota
  * @param byHost the rates by literal IP address
  */
@@ -24,7 +25,7 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
   public static HostRates of(SecurityImage security) {
     Map<String, Integer> byHost = new HashMap<>();
     int ofOthers = Integer.MAX_VALUE;
-    for (Map.Entry<Optional<String>, Integer> each : given(security).entrySet()) {
+    for (Map.Entry<Optional<String>, Integer> each : configuredRates(security).entrySet()) {
       if (each.getKey().isEmpty()) {
         ofOthers = each.getValue();
       } else {
@@ -39,8 +40,8 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
   /**
    * Returns the hosts whose quota has no effect because it names a host instead of an IP address.
    */
-  public static List<String> unknown(SecurityImage security) {
-    return given(security).keySet().stream()
+  public static List<String> ignoredHostNames(SecurityImage security) {
+    return configuredRates(security).keySet().stream()
         .flatMap(Optional::stream)
         .filter(host -> address(host).isEmpty())
         .sorted()
@@ -48,7 +49,7 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
   }
 
   /** Returns the configured connection rates by host. The default quota has an empty key. */
-  private static Map<Optional<String>, Integer> given(SecurityImage security) {
+  private static Map<Optional<String>, Integer> configuredRates(SecurityImage security) {
     Map<Optional<String>, Integer> given = new HashMap<>();
     security
         .quotas()

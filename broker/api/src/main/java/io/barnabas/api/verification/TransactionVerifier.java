@@ -42,13 +42,15 @@ public final class TransactionVerifier {
   /**
    * Asks a transaction's coordinator whether the partitions belong to it. The future never fails
    * and completes within a bounded time, on any thread, so callbacks must not block.
+   *
    * @return the coordinator's errors for the partitions that are not confirmed; NETWORK_EXCEPTION
-   * if it did not respond, and COORDINATOR_NOT_AVAILABLE if there is none
+   *     if it did not respond, and COORDINATOR_NOT_AVAILABLE if there is none
    */
   public CompletableFuture<Map<TopicPartition, Errors>> verify(VerificationRequest request) {
     if (Utils.utf8Length(request.transactionalId()) > Short.MAX_VALUE) {
       // A transactional ID this long cannot be registered, or even be encoded in the request.
-      return CompletableFuture.completedFuture(request.all(Errors.INVALID_PRODUCER_ID_MAPPING));
+      return CompletableFuture.completedFuture(
+          request.errorForAllPartitions(Errors.INVALID_PRODUCER_ID_MAPPING));
     }
     long deadlineNanos = world.clock().nanoTime() + PATIENCE_NANOS;
     return ask(request, deadlineNanos, FIRST_PAUSE_NANOS);
@@ -76,7 +78,8 @@ public final class TransactionVerifier {
   private CompletableFuture<Map<TopicPartition, Errors>> ask(VerificationRequest request) {
     OptionalInt node = link.coordinator(request.transactionalId());
     return node.isEmpty()
-        ? CompletableFuture.completedFuture(request.all(Errors.COORDINATOR_NOT_AVAILABLE))
+        ? CompletableFuture.completedFuture(
+            request.errorForAllPartitions(Errors.COORDINATOR_NOT_AVAILABLE))
         : nodes
             .computeIfAbsent(node.getAsInt(), id -> new VerificationQueue(id, link))
             .ask(request);

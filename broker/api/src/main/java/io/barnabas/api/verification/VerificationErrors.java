@@ -5,6 +5,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Chooses the error for a client whose transaction coordinator has not confirmed a partition.
+ *
  * @param adds whether the coordinator adds partitions implicitly for this client (KIP-890)
  * @param again the retriable error after which this client repeats its request to the same node
  */
@@ -13,7 +14,7 @@ public record VerificationErrors(boolean adds, boolean knowsAbortable, Errors ag
    * Translates the coordinator's error into the exception that the client gets, with a message that
    * names the original error.
    */
-  public ApiException reason(Errors error) {
+  public ApiException toClientException(Errors error) {
     Errors told =
         switch (error) {
           case NETWORK_EXCEPTION,

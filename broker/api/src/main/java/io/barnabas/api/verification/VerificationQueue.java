@@ -28,13 +28,13 @@ final class VerificationQueue {
   private static final Logger LOG = LoggerFactory.getLogger(VerificationQueue.class);
 
   /** The most verifications in one request. Their transactional IDs must all differ. */
-  private static final int MOST_IN_REQUEST = 1_000;
+  private static final int MAX_PER_REQUEST = 1_000;
 
   /**
    * The most requests in flight to one coordinator: half of what a node reads from a connection
    * before it must respond.
    */
-  private static final int MOST_UNDER_WAY = 16;
+  private static final int MAX_IN_FLIGHT = 16;
 
   private record Asked(
       VerificationRequest verification, CompletableFuture<Map<TopicPartition, Errors>> response) {}
@@ -70,6 +70,7 @@ final class VerificationQueue {
 
   /**
    * Sends the waiting verifications in one request, unless too many requests are in flight.
+   *
    * @param done true if this call reports that an earlier request has finished
    */
   private void sendNext(boolean done) {
@@ -77,12 +78,12 @@ final class VerificationQueue {
     lock.lock();
     try {
       underWay -= done ? 1 : 0;
-      if (underWay == MOST_UNDER_WAY || waiting.isEmpty()) {
+      if (underWay == MAX_IN_FLIGHT || waiting.isEmpty()) {
         return;
       }
       underWay++;
       for (Iterator<Asked> each = waiting.iterator();
-          each.hasNext() && next.size() < MOST_IN_REQUEST; ) {
+          each.hasNext() && next.size() < MAX_PER_REQUEST; ) {
         Asked asked = each.next();
         if (next.putIfAbsent(asked.verification().transactionalId(), asked) == null) {
           each.remove();
@@ -97,7 +98,7 @@ final class VerificationQueue {
   private void send(Map<String, Asked> asked) {
     AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection transactions =
         new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection(asked.size());
-    asked.values().forEach(each -> transactions.add(each.verification().inRequest()));
+    asked.values().forEach(each -> transactions.add(each.verification().toRequestEntry()));
     CompletableFuture<AddPartitionsToTxnResponseData> _ =
         ask(new AddPartitionsToTxnRequestData().setTransactions(transactions))
             .whenComplete((reply, failure) -> {
@@ -126,11 +127,12 @@ final class VerificationQueue {
   private void respond(
       Asked asked, @Nullable AddPartitionsToTxnResponseData reply, @Nullable Throwable failure) {
     VerificationRequest verification = asked.verification();
-    Map<TopicPartition, Errors> errors = verification.all(Errors.NETWORK_EXCEPTION);
+    Map<TopicPartition, Errors> errors =
+        verification.errorForAllPartitions(Errors.NETWORK_EXCEPTION);
     if (reply == null) {
       LOG.debug("Node {} did not respond to {}", node, verification, failure);
     } else if (reply.errorCode() != Errors.NONE.code()) {
-      errors = verification.all(Errors.forCode(reply.errorCode()));
+      errors = verification.errorForAllPartitions(Errors.forCode(reply.errorCode()));
     } else {
       AddPartitionsToTxnResult result =
           reply.resultsByTransaction().find(verification.transactionalId());

@@ -11,6 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Asks whether partitions belong to a producer's open transaction.
+ *
  * @param adds whether the coordinator should add partitions that are missing
  */
 public record VerificationRequest(
@@ -23,14 +24,14 @@ public record VerificationRequest(
     partitions = Set.copyOf(partitions);
   }
 
-  Map<TopicPartition, Errors> all(Errors error) {
+  Map<TopicPartition, Errors> errorForAllPartitions(Errors error) {
     Map<TopicPartition, Errors> errors = new HashMap<>();
     partitions.forEach(partition -> errors.put(partition, error));
     return errors;
   }
 
   /** Converts this verification into one transaction's entry of an AddPartitionsToTxn request. */
-  AddPartitionsToTxnTransaction inRequest() {
+  AddPartitionsToTxnTransaction toRequestEntry() {
     AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection topics =
         new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection();
     for (TopicPartition partition : partitions) {

@@ -47,12 +47,13 @@ class AuditLogTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     world.run(() -> {
       AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-      assertThat(log.line(ALICE, CREATE_TOPICS, created("a", Errors.POLICY_VIOLATION))).isEmpty();
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("a", Errors.POLICY_VIOLATION)))
+          .isEmpty();
       List<Change> many =
           new ArrayList<>(
               Collections.nCopies(60, created("a", Errors.POLICY_VIOLATION).getFirst()));
       many.addAll(created("b", Errors.NONE));
-      assertThat(log.line(ALICE, CREATE_TOPICS, many).orElseThrow())
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, many).orElseThrow())
           .startsWith("User:alice at 127.0.0.1 created the topic b, could not create");
     });
   }
@@ -65,8 +66,8 @@ class AuditLogTest {
           AuditTrail trail = new AuditTrail(world, 1, true);
           Change change =
               new Change(Change.Deed.CREATE, "ACL ALLOW User:bob READ TOPIC a", "", Errors.NONE);
-          new AuditLog(world.clock(), trail).responded(ALICE, CREATE_ACLS, List.of(change));
-          assertThat(trail.next().getFirst().json())
+          new AuditLog(world.clock(), trail).logChanges(ALICE, CREATE_ACLS, List.of(change));
+          assertThat(trail.awaitBatch().getFirst().json())
               .contains("\"resource\":\"rule ALLOW User:bob READ TOPIC a\"");
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -77,20 +78,21 @@ class AuditLogTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     world.run(() -> {
       AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-      assertThat(log.line(ALICE, CREATE_TOPICS, created("a\n", Errors.NONE)))
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("a\n", Errors.NONE)))
           .contains("User:alice at 127.0.0.1 created the topic a\\n");
       assertThat(
-              log.line(ALICE, CREATE_TOPICS, created("a".repeat(5_000), Errors.NONE)).orElseThrow())
+              log.buildLogLine(ALICE, CREATE_TOPICS, created("a".repeat(5_000), Errors.NONE))
+                  .orElseThrow())
           .hasSizeLessThan(1_100);
       for (int i = 2; i < AuditLog.MAX_LINES; i++) {
-        assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
+        assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
       }
-      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
-      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
       world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
           .contains("2 requests with changes");
-      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
           .endsWith(" x");
     });
   }
@@ -109,12 +111,12 @@ class AuditLogTest {
       AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
       for (Errors outcome : List.of(Errors.REQUEST_TIMED_OUT, Errors.NONE)) {
         for (int i = 0; i <= AuditLog.MAX_LINES; i++) {
-          assertThat(log.line(bob, CREATE_TOPICS, created("x", outcome)).isPresent())
+          assertThat(log.buildLogLine(bob, CREATE_TOPICS, created("x", outcome)).isPresent())
               .isEqualTo(i < AuditLog.MAX_LINES);
         }
       }
 
-      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
     });
   }
 
@@ -126,11 +128,11 @@ class AuditLogTest {
           AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
           List<Change> purged = deletedRecords("app-a-repartition");
           for (int i = 0; i < AuditLog.MAX_LINES; i++) {
-            assertThat(log.line(ALICE, DELETE_RECORDS, purged).isPresent())
+            assertThat(log.buildLogLine(ALICE, DELETE_RECORDS, purged).isPresent())
                 .isEqualTo(i < AuditLog.MAX_LINES_OF_STREAMS);
           }
           List<Change> mixed = deletedRecords("app-a-repartition", "orders");
-          assertThat(log.line(ALICE, DELETE_RECORDS, mixed)).isPresent();
+          assertThat(log.buildLogLine(ALICE, DELETE_RECORDS, mixed)).isPresent();
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
@@ -142,10 +144,10 @@ class AuditLogTest {
       AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
       List<Change> renewed = List.of(new Change(Change.Deed.RENEW, "token", "", Errors.NONE));
       for (int i = 0; i < AuditLog.MAX_LINES; i++) {
-        assertThat(log.line(ALICE, RENEW_DELEGATION_TOKEN, renewed).isPresent())
+        assertThat(log.buildLogLine(ALICE, RENEW_DELEGATION_TOKEN, renewed).isPresent())
             .isEqualTo(i < AuditLog.MAX_LINES_OF_TOKENS);
       }
-      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
+      assertThat(log.buildLogLine(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
     });
   }
 }

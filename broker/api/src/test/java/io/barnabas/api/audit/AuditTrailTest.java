@@ -39,7 +39,9 @@ class AuditTrailTest {
   private static List<String> rest(AuditTrail trail) {
     trail.close();
     List<String> all = new ArrayList<>();
-    for (List<AuditTrail.Line> lines = trail.next(); !lines.isEmpty(); lines = trail.next()) {
+    for (List<AuditTrail.Line> lines = trail.awaitBatch();
+        !lines.isEmpty();
+        lines = trail.awaitBatch()) {
       lines.forEach(line -> all.add(line.json()));
     }
     return all;
@@ -49,7 +51,7 @@ class AuditTrailTest {
   void whatIsTooMuchIsCounted() {
     run(trail -> {
       for (int i = 0; i < AuditTrail.MAX_PER_MINUTE + 10; i++) {
-        trail.changed(created("topic " + i));
+        trail.recordChange(created("topic " + i));
       }
       assertThat(rest(trail))
           .hasSize(AuditTrail.MAX_PER_MINUTE + 1)
@@ -63,7 +65,7 @@ class AuditTrailTest {
   void recordsThatWaitTakeLittleMemory() {
     run(trail -> {
       for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
-        trail.changed(
+        trail.recordChange(
             new AuditRecord(
                 CLIENT,
                 ApiKeys.CREATE_ACLS,
@@ -81,7 +83,7 @@ class AuditTrailTest {
   @Test
   void namesCannotForgeFields() {
     run(trail -> {
-      trail.changed(created("a\",\"outcome\":\"x\\\n\uD83D\uDE00"));
+      trail.recordChange(created("a\",\"outcome\":\"x\\\n\uD83D\uDE00"));
       assertThat(rest(trail).getFirst())
           .contains("\"a\\\",\\\"outcome\\\":\\\"x\\\\\\u000a\\ud83d\\ude00\"");
     });
@@ -95,12 +97,12 @@ class AuditTrailTest {
   void requestsForTokensLeaveTheRecordsOfOtherChanges() {
     run(trail -> {
       for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
-        trail.refused(ofToken("for " + i));
-        trail.changed(ofToken(""));
+        trail.recordRefusal(ofToken("for " + i));
+        trail.recordChange(ofToken(""));
       }
-      trail.refused(created("refused"));
+      trail.recordRefusal(created("refused"));
       for (int i = 1; i < AuditTrail.MAX_PER_MINUTE; i++) {
-        trail.changed(created("topic"));
+        trail.recordChange(created("topic"));
       }
       List<String> kept = rest(trail);
       assertThat(kept.stream().filter(line -> line.contains("CreateTopics")).count())
@@ -125,10 +127,10 @@ class AuditTrailTest {
   void kafkaStreamsLeavesTheRecordsOfOtherChanges(String repartitionTopic) {
     run(trail -> {
       for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
-        trail.changed(deletedRecords(repartitionTopic));
+        trail.recordChange(deletedRecords(repartitionTopic));
       }
       for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
-        trail.changed(deletedRecords("orders"));
+        trail.recordChange(deletedRecords("orders"));
       }
       List<String> kept = rest(trail);
       assertThat(kept.stream().filter(line -> line.contains("orders")).count())
@@ -141,7 +143,7 @@ class AuditTrailTest {
   void requestsForTokensLeaveMostOfTheMemory() {
     run(trail -> {
       for (int i = 0; i < AuditTrail.MAX_OF_TOKENS_PER_MINUTE; i++) {
-        trail.changed(ofToken("\u0001".repeat(500)));
+        trail.recordChange(ofToken("\u0001".repeat(500)));
       }
       assertThat(rest(trail).stream().mapToLong(String::length).sum()).isLessThan(600 << 10);
     });

@@ -45,7 +45,7 @@ class FetchWaitTest {
     }
 
     @Override
-    public void ignore() {
+    public void stopListening() {
       calls.add("ignores");
     }
 
@@ -55,7 +55,7 @@ class FetchWaitTest {
     }
 
     @Override
-    public boolean hasNews() {
+    public boolean hasNewerOffsetsForFollower() {
       return false;
     }
 

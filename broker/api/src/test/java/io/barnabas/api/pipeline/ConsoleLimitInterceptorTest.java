@@ -27,9 +27,9 @@ class ConsoleLimitInterceptorTest {
             call.respond(response);
           }
         };
-    assertThat(ConsoleLimitInterceptor.limits(api)).isTrue();
+    assertThat(ConsoleLimitInterceptor.appliesTo(api)).isTrue();
     return new ConsoleLimitInterceptor<>(handler, CONSOLE_BYTES)
-        .limited(request, response, api.latestVersion());
+        .replaceIfTooLarge(request, response, api.latestVersion());
   }
 
   private static MetadataResponseData.MetadataResponseTopic topic(int partitions) {

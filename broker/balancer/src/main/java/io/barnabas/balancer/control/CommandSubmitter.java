@@ -46,7 +46,7 @@ public final class CommandSubmitter {
    */
   public boolean submitAndWait(String what, Command<?> command) {
     if (command.decide(controller.image(), clock.wallTimeMillis()).records().isEmpty()) {
-      status.isNotDue(subject(what));
+      status.markNotDue(subject(what));
       return true;
     }
     return await(what, controller.submit(command));
@@ -75,7 +75,7 @@ public final class CommandSubmitter {
 
   private void reportFailure(String what, Throwable cause) {
     if (cause instanceof NotControllerException) {
-      status.isNotDue(subject(what));
+      status.markNotDue(subject(what));
       return;
     }
     status.failed(subject(what), String.valueOf(cause.getMessage()));

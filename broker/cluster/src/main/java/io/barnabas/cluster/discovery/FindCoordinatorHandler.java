@@ -122,7 +122,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
 
   private Found find(String name, Optional<TopicImage> topic, String key, Call call) {
     if (topic.isEmpty()) {
-      creator.begin(name);
+      creator.startCreating(name);
       return notAvailable();
     }
     int number = Coordinator.partitionOf(key, topic.get().partitions().size());

@@ -181,7 +181,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
       return forbidden(name).setIsInternal(TopicImage.isInternal(name));
     }
     if (valid && creates) {
-      creator.begin(name, call);
+      creator.startCreating(name, call);
     }
     return new MetadataResponseTopic()
         .setName(name)
@@ -222,7 +222,8 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     for (MetadataResponseTopic topic : response.topics()) {
       for (MetadataResponsePartition partition : topic.partitions()) {
         Errors error = Errors.forCode(partition.errorCode());
-        partition.setErrorCode(LegacyErrors.of(ApiKeys.METADATA, version, error).code());
+        partition.setErrorCode(
+            LegacyErrors.translateForVersion(ApiKeys.METADATA, version, error).code());
         if (version == 0) {
           leaveOutUnknown(response, partition);
         }

@@ -415,7 +415,7 @@ final class LocalGroups {
     String name = Topic.GROUP_METADATA_TOPIC_NAME;
     Optional<TopicImage> topic = target.image().topicByName(name);
     if (topic.isEmpty()) {
-      creator.begin(name);
+      creator.startCreating(name);
     }
     return topic
         .map(TopicImage::partitions)

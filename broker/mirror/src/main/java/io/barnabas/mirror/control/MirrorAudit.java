@@ -53,7 +53,7 @@ final class MirrorAudit {
           .ifPresent(
               it -> byApi.computeIfAbsent(it.api(), _ -> new ArrayList<>()).add(it.change()));
     }
-    byApi.forEach((api, changes) -> log.responded(client, api, changes));
+    byApi.forEach((api, changes) -> log.logChanges(client, api, changes));
   }
 
   private static Optional<Entry> entry(ClusterImage before, MetadataRecord record, Errors outcome) {

@@ -97,7 +97,7 @@ final class MirrorLoop {
       }
       target.signal().pause(promoter.hasWork() ? PROMOTING_ROUND_NANOS : ROUND_NANOS);
     }
-    status.isNotDue(name);
+    status.markNotDue(name);
     notes.clearFailureReports();
   }
 

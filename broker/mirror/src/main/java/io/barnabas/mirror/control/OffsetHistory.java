@@ -146,7 +146,7 @@ final class OffsetHistory {
     }
     if (neededBytes() > limitBytes) {
       checkpoints.removeLast();
-      heap.refused();
+      heap.recordRefusal();
     }
     updateHeapUsage();
   }

@@ -103,7 +103,7 @@ final class OwnCommits {
       bytes += bytesOf(key);
     } else {
       isFull = true;
-      heap.refused();
+      heap.recordRefusal();
     }
   }
 

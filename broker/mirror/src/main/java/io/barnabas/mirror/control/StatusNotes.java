@@ -109,7 +109,7 @@ final class StatusNotes {
 
   /** Clears the task reports of failed steps, because this node no longer retries those steps. */
   void clearFailureReports() {
-    failing.forEach(kind -> status.isNotDue(subject(kind)));
+    failing.forEach(kind -> status.markNotDue(subject(kind)));
   }
 
   private String subject(Kind kind) {

@@ -132,7 +132,7 @@ public final class SourceResources {
 
   private String lookUp(String name, String provider, String reference) {
     try {
-      return node.provided(provider, reference);
+      return node.resolvePlaceholder(provider, reference);
     } catch (SettingsException e) {
       throw new InvalidConfigurationException(
           "Node %s cannot resolve %s. %s".formatted(node.nodeId(), name, e.getMessage()), e);

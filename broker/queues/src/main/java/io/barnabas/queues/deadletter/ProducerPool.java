@@ -65,7 +65,7 @@ final class ProducerPool implements AutoCloseable {
     return monitor.locked(() -> {
       awaitTurn(new Ticket(nextTicket++, topic), limit.bytes());
       if (!heap.tryTake(heapBytes(limit.bytes()))) {
-        heap.refused();
+        heap.recordRefusal();
         throw new TimeoutException(
             "The broker's heap has no room for these dead letters now. Give it a larger heap.");
       }

@@ -63,8 +63,8 @@ public final class QueueMemory {
     return Math.max(0, limitBytes - heap.usedBytes() - byGroup.getOrDefault(group, 0L)) / 2;
   }
 
-  /** As {@link HeapAllowance#refused}. */
+  /** As {@link HeapAllowance#recordRefusal}. */
   void refused() {
-    heap.refused();
+    heap.recordRefusal();
   }
 }

@@ -102,7 +102,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   @Override
   public CompletableFuture<StateSummary> summary(SharePartitionKey key) {
     if (!summaries.tryTake(CALL_BYTES)) {
-      summaries.refused();
+      summaries.recordRefusal();
       return CompletableFuture.failedFuture(unavailable("Too many requests wait for it."));
     }
     return call(key, StateMessages.summary(key))
@@ -126,7 +126,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
       lock.unlock();
     }
     if (topic.isEmpty()) {
-      creator.begin(ShareStateTopic.NAME);
+      creator.startCreating(ShareStateTopic.NAME);
     }
     broker.ifPresent(this::send);
     return call.result;
@@ -282,7 +282,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
       lock.unlock();
     }
     if (needsTopic) {
-      creator.begin(ShareStateTopic.NAME);
+      creator.startCreating(ShareStateTopic.NAME);
     }
     lock.locked(() -> List.copyOf(queues.keySet())).forEach(this::send);
     late.forEach(call -> call.result.completeExceptionally(unavailable(call.problem())));

@@ -44,7 +44,7 @@ public final class StateHeapBudget {
     }
     long free = freeRecords(limitBytes, usedBytes, ofGroup * ShareStates.RANGE_BYTES);
     if (free == 0) {
-      heap.refused();
+      heap.recordRefusal();
     }
     long records = usedBytes >= limitBytes ? 1 : Math.max(LEAST_RECORDS, ofPartition / 2 + free);
     return records >= ENOUGH_RECORDS ? OptionalInt.empty() : OptionalInt.of((int) records);

@@ -183,7 +183,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
             call::close);
     call.onDisconnect(wait::abandon);
     call.onDrain(wait::expire);
-    wait.start(request.maxWaitMs(), result.hasNews());
+    wait.start(request.maxWaitMs(), result.hasNewerOffsetsForFollower());
   }
 
   private FetchReader.Consumer consumer(FetchRequestData request, Call call) {

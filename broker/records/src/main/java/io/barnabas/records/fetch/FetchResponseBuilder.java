@@ -127,7 +127,8 @@ final class FetchResponseBuilder {
   private void add(FetchResult result, int place) {
     FetchedPartition.Key key = result.partition(place).key();
     ReplicaRead read = result.read(place);
-    Errors error = LegacyErrors.of(ApiKeys.FETCH, call.version(), result.error(place));
+    Errors error =
+        LegacyErrors.translateForVersion(ApiKeys.FETCH, call.version(), result.error(place));
     PartitionData data =
         new PartitionData().setPartitionIndex(key.partition()).setErrorCode(error.code());
     if (read == null) {

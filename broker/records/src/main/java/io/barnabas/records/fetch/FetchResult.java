@@ -211,7 +211,7 @@ final class FetchResult implements FetchSource.Result {
   }
 
   @Override
-  public boolean hasNews() {
+  public boolean hasNewerOffsetsForFollower() {
     return news;
   }
 

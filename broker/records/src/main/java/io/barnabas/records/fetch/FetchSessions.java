@@ -128,7 +128,7 @@ final class FetchSessions {
     while (bytes + size > maxBytes) {
       FetchSession oldest = sessions.values().iterator().next();
       if (nowMs - oldest.lastUsedMs() <= EVICTION_MS) {
-        heap.refused();
+        heap.recordRefusal();
         return false;
       }
       forget(oldest);

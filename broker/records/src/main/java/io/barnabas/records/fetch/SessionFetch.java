@@ -85,7 +85,7 @@ final class SessionFetch implements FetchSource<FetchResult> {
   }
 
   @Override
-  public void ignore() {
+  public void stopListening() {
     Runnable wake = waiting;
     if (wake != null) {
       session.ready().ignore(wake);

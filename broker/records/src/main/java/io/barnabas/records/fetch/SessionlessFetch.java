@@ -55,7 +55,7 @@ final class SessionlessFetch implements FetchSource<FetchResult> {
   }
 
   @Override
-  public void ignore() {
+  public void stopListening() {
     registrations.forEach(Registration::cancel);
   }
 }

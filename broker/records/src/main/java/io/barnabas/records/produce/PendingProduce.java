@@ -79,7 +79,7 @@ final class PendingProduce {
     waitsForFollowers |= acks == Acks.ALL && replica.inSyncReplicas().size() > 1;
     Awaited wait = new Awaited(replica.id().topic(), partition, ticket);
     awaited.add(wait);
-    countdown.add();
+    countdown.expectEvent();
     ticket.whenAcknowledged(wait);
   }
 
@@ -148,7 +148,8 @@ final class PendingProduce {
     for (TopicProduceResponse topic : response.responses()) {
       for (PartitionProduceResponse partition : topic.partitionResponses()) {
         Errors error = Errors.forCode(partition.errorCode());
-        partition.setErrorCode(LegacyErrors.of(ApiKeys.PRODUCE, call.version(), error).code());
+        partition.setErrorCode(
+            LegacyErrors.translateForVersion(ApiKeys.PRODUCE, call.version(), error).code());
       }
     }
   }
@@ -197,7 +198,7 @@ final class PendingProduce {
     @Override
     public void accept(Errors error) {
       outcome = error;
-      countdown.done();
+      countdown.eventHappened();
     }
 
     @Override

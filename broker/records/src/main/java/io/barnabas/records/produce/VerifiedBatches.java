@@ -113,7 +113,7 @@ final class VerifiedBatches {
     asked.forEach((batch, partition) -> {
       Errors error = errors.getOrDefault(partition, Errors.NONE);
       if (error != Errors.NONE) {
-        refused.put(batch, told.reason(error));
+        refused.put(batch, told.toClientException(error));
       }
     });
     return this;

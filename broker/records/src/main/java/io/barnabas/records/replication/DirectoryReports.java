@@ -142,7 +142,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     while (!signal.isClosed()) {
       look();
       if (!hasToTell()) {
-        status.isNotDue("");
+        status.markNotDue("");
         signal.pause();
       } else {
         List<Assignment> batch = elsewhere.stream().limit(MAX_BATCH).toList();

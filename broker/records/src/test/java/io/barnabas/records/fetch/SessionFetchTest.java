@@ -116,11 +116,11 @@ class SessionFetchTest {
       assertThat(read(session, fetch)).containsExactly(5);
       woken.clear();
       node.append(topic, 6, "b");
-      fetch.ignore();
+      fetch.stopListening();
       woken.clear();
       fetch.listen(() -> woken.add("late"));
       assertThat(woken).as("something had happened since the read").containsExactly("late");
-      fetch.ignore();
+      fetch.stopListening();
       node.append(topic, 6, "c");
       assertThat(woken).containsExactly("late");
     });

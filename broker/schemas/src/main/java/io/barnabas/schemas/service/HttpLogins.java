@@ -98,7 +98,7 @@ final class HttpLogins {
     Credentials credentials = Credentials.ofHeader(header);
     if (!goesOn) {
       // Or a remembered password could be guessed without a limit.
-      attempts.pay(request.peer(), credentials);
+      attempts.chargeAttempt(request.peer(), credentials);
       attempts.refund(request.peer(), credentials);
     }
     Optional<Login> known =
@@ -126,7 +126,7 @@ final class HttpLogins {
   }
 
   private Login check(Credentials credentials, InetAddress peer) {
-    attempts.pay(peer, credentials);
+    attempts.chargeAttempt(peer, credentials);
     Login login =
         http.logins()
             .authenticate(credentials, peer)

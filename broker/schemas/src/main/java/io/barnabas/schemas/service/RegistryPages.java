@@ -105,7 +105,7 @@ public final class RegistryPages implements HttpServer.Pages {
       return;
     }
     if (heap.usedBytes() + more + spareBytes > heap.maxBytes()) {
-      heap.refused();
+      heap.recordRefusal();
     } else if (held.tryTake(more)) {
       return;
     }

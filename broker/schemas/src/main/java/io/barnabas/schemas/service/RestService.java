@@ -226,7 +226,7 @@ public final class RestService {
 
   private void audit(Client client, Change change, Errors outcome) {
     node.audit()
-        .responded(
+        .logChanges(
             client,
             API,
             List.of(new Change(change.deed(), change.what(), change.detail(), outcome)));

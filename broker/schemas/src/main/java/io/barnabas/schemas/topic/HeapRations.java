@@ -33,7 +33,7 @@ final class HeapRations {
     }
     boolean hasRation = takenBytes[counter(user)] < percent(RATION_PERCENT);
     if (!hasRation) {
-      heap.refused();
+      heap.recordRefusal();
     }
     return hasRation;
   }

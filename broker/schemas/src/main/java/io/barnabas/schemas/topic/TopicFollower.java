@@ -182,7 +182,7 @@ public final class TopicFollower {
     boolean fits =
         bytes <= heap.freeBytes() && heap.usedBytes() + bytes <= heap.maxBytes() / 10 * 9;
     if (!fits) {
-      heap.refused();
+      heap.recordRefusal();
     }
     return fits;
   }

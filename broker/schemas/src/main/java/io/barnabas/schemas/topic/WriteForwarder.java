@@ -40,7 +40,7 @@ public final class WriteForwarder implements AutoCloseable {
   public Outcome write(SchemaWrite write) {
     Optional<SchemasTopic> topic = SchemasTopic.in(node.image());
     if (topic.isEmpty()) {
-      creator.begin(SchemasTopic.NAME);
+      creator.startCreating(SchemasTopic.NAME);
       throw TopicClient.unavailable("it is being created");
     }
     int leader = topic.get().leader();

@@ -135,7 +135,7 @@ public final class AclAdmission implements Admission {
   @Override
   public void loginFailed(Client client, String reason) {
     String listener = "listener " + client.listenerName();
-    audit.refused(
+    audit.recordRefusal(
         new AuditRecord(
             client, ApiKeys.SASL_AUTHENTICATE, "LOGIN", listener, AuditRecord.DENIED, reason));
   }
@@ -202,7 +202,7 @@ public final class AclAdmission implements Admission {
         activity.refused(DenialDescriber.of(api, operation, type, name, verdict));
       }
       if (enforces && audit.isOn()) {
-        audit.refused(record(operation, type, name, verdict));
+        audit.recordRefusal(record(operation, type, name, verdict));
       }
     }
 

@@ -47,7 +47,7 @@ public final class TokenExpiry implements AutoCloseable {
         LOG.info("The controller removed expired delegation tokens: {}", removed);
       }
     } else if (FutureFailures.cause(failure) instanceof NotControllerException) {
-      status.isNotDue("");
+      status.markNotDue("");
     } else {
       String reason = String.valueOf(FutureFailures.cause(failure).getMessage());
       status.failed(reason);

@@ -65,7 +65,7 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
         new InterceptedCall(
             call,
             response -> {
-              audit.responded(call.client(), api(), changes.apply(response));
+              audit.logChanges(call.client(), api(), changes.apply(response));
               call.respond(response);
             }));
   }

@@ -42,10 +42,10 @@ final class UnenforcedSecurity {
     if (!security.acls().isEmpty() && !SecuritySettings.of(settings).enforcesAcls()) {
       kinds.add("ACLs, which authorizer.class.name would switch on");
     }
-    if (!HostRates.unknown(security).isEmpty()) {
+    if (!HostRates.ignoredHostNames(security).isEmpty()) {
       kinds.add(
           "the connection_creation_rate of "
-              + String.join(" and ", HostRates.unknown(security))
+              + String.join(" and ", HostRates.ignoredHostNames(security))
               + ", which should be given by address");
     }
     // A node that is only a controller stores them for the brokers.

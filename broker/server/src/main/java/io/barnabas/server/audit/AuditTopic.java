@@ -85,7 +85,7 @@ final class AuditTopic implements AutoCloseable {
   private void run() {
     boolean goesOn = true;
     while (goesOn) {
-      List<Line> lines = trail.next();
+      List<Line> lines = trail.awaitBatch();
       // During shutdown, the first failed write ends the thread.
       goesOn = !lines.isEmpty() && (write(lines) || !trail.isClosed());
     }
@@ -99,9 +99,9 @@ final class AuditTopic implements AutoCloseable {
     long beganNanos = world.clock().nanoTime();
     boolean isLast = trail.isClosed();
     Errors error = tryToWrite(lines);
-    while (mayPass(error) && !isLast) {
+    while (isRetriable(error) && !isLast) {
       if (world.clock().nanoTime() - beganNanos > PATIENCE_NANOS) {
-        tell(error);
+        logWriteFailure(error);
       }
       world.threads().sleep(PAUSE_NANOS);
       isLast = trail.isClosed();
@@ -112,21 +112,21 @@ final class AuditTopic implements AutoCloseable {
       return write(lines.subList(lines.size() / 2, lines.size())) && first;
     }
     if (error != Errors.NONE) {
-      tell(error);
-      trail.omit(lines.size());
+      logWriteFailure(error);
+      trail.countOmitted(lines.size());
     }
     return error == Errors.NONE;
   }
 
   /** Returns whether a write that ended with this error should be retried with the same records. */
-  private static boolean mayPass(Errors error) {
+  private static boolean isRetriable(Errors error) {
     return switch (error) {
       case NONE, MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_RECORD, CORRUPT_MESSAGE -> false;
       default -> true;
     };
   }
 
-  private void tell(Errors error) {
+  private void logWriteFailure(Errors error) {
     if (reminders.isDue(error.name())) {
       LOG.warn("The audit topic {} accepts no records from this node: {}", name, error.message());
     }

@@ -38,9 +38,10 @@ public final class ClusterMembership implements AutoCloseable {
 
   /**
    * Starts registering the node in the background.
+   *
    * @param amongNodes the world whose network connects to other nodes
    * @param sessions is closed together with the membership, so that a stopping node fences no
-   * broker
+   *     broker
    */
   public ClusterMembership(
       World world,
@@ -97,7 +98,7 @@ public final class ClusterMembership implements AutoCloseable {
                         disk)))
             : Optional.empty();
     broker.ifPresent(each -> {
-      disk.onLook(health -> each.report());
+      disk.addHealthListener(health -> each.report());
       // Send a heartbeat at once: the controller takes a closed connection for a sign of a crash.
       connections.onConnectionEnd(each::report);
     });
@@ -135,6 +136,7 @@ public final class ClusterMembership implements AutoCloseable {
   /**
    * Waits until this broker has joined the cluster. Returns at once on a node without the broker
    * role.
+   *
    * @param ended completes when the node has failed or is closed
    * @throws StartupException if that happens first, or if the cluster refuses the broker
    */
@@ -157,8 +159,8 @@ public final class ClusterMembership implements AutoCloseable {
    * Adds a listener that is called when the health of the disks changes, and after every check
    * while a disk is hung. It must not block.
    */
-  public void onDisk(Consumer<Health> listener) {
-    disk.onLook(listener);
+  public void addDiskHealthListener(Consumer<Health> listener) {
+    disk.addHealthListener(listener);
   }
 
   /**

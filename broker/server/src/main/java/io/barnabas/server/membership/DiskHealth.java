@@ -66,11 +66,12 @@ public final class DiskHealth implements Supplier<Health> {
 
   /**
    * Creates a check that initially regards the disks as healthy.
+   *
    * @param failed supplies the failed data directories
    * @param full supplies the data directories without free space for records
    * @param busyNanos supplies the longest time for which a disk has not responded
    * @param peerLatenciesNanos returns the disk latencies that other brokers have reported since a
-   * given time
+   *     given time
    * @param directories the number of data directories
    */
   DiskHealth(
@@ -102,7 +103,7 @@ public final class DiskHealth implements Supplier<Health> {
       return new Health(true, offline, fullIds);
     }
     long now = world.clock().nanoTime();
-    if (hangsAlone(busyNanos.getAsLong(), now)) {
+    if (isHungWhilePeersAreFaster(busyNanos.getAsLong(), now)) {
       if (!hung) {
         log(
             Level.WARN,
@@ -124,7 +125,7 @@ public final class DiskHealth implements Supplier<Health> {
    * Returns whether a disk is hung while enough other brokers have faster disks, so that
    * leaderships should move to them.
    */
-  private boolean hangsAlone(long stalledNanos, long nowNanos) {
+  private boolean isHungWhilePeersAreFaster(long stalledNanos, long nowNanos) {
     if (stalledNanos < SUSPECT_NANOS) {
       return false;
     }

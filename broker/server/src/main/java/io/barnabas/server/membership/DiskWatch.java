@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * thread that also does I/O would be blocked exactly when a disk hangs. Thread-safe.
  */
 final class DiskWatch implements Supplier<Health>, AutoCloseable {
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Supplier<Health> health;
   private final List<Consumer<Health>> listeners = new CopyOnWriteArrayList<>();
@@ -25,6 +25,7 @@ final class DiskWatch implements Supplier<Health>, AutoCloseable {
 
   /**
    * Runs a first check, and starts the thread.
+   *
    * @param health is called by one thread at a time, and must not block
    */
   DiskWatch(World world, Supplier<Health> health) {
@@ -38,7 +39,7 @@ final class DiskWatch implements Supplier<Health>, AutoCloseable {
    * Adds a listener that is called when the disks' health changes, and after every check while a
    * disk is hung. It must not block.
    */
-  void onLook(Consumer<Health> listener) {
+  void addHealthListener(Consumer<Health> listener) {
     listeners.add(listener);
   }
 
@@ -49,7 +50,7 @@ final class DiskWatch implements Supplier<Health>, AutoCloseable {
   }
 
   private void run() {
-    while (signal.sleepUnlessClosed(LOOK_NANOS)) {
+    while (signal.sleepUnlessClosed(CHECK_INTERVAL_NANOS)) {
       Health before = newest;
       newest = health.get();
       if (!newest.equals(before) || newest.isHung()) {

@@ -60,14 +60,14 @@ public final class MetadataNotes implements AutoCloseable {
    */
   public void accept(ClusterImage image) {
     lock.runLocked(() -> writers.forEach(writer -> writer.note(image)));
-    if (previous.filter(before -> givesOutNumbers(before, image)).isPresent()) {
+    if (previous.filter(before -> changesProducerIdsOrPartitions(before, image)).isPresent()) {
       awaitWrites();
     }
     previous = Optional.of(image);
   }
 
   @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
-  private static boolean givesOutNumbers(ClusterImage before, ClusterImage image) {
+  private static boolean changesProducerIdsOrPartitions(ClusterImage before, ClusterImage image) {
     return before.nextProducerId() != image.nextProducerId() || before.topics() != image.topics();
   }
 
@@ -139,7 +139,7 @@ public final class MetadataNotes implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // Each write has a future of its own.
     private void repeat(CompletableFuture<Void> failed, ClusterImage image) {
       if (directory.failure().isPresent()) {
-        status.isNotDue(directory.path().toString());
+        status.markNotDue(directory.path().toString());
       } else if (!closed && last == failed) {
         note(image);
       }

@@ -71,8 +71,8 @@ public final class OlderMetadata {
     notes = directories.all().stream().flatMap(each -> each.seenMetadata().stream()).toList();
   }
 
-  private static List<Path> marked(Disk disk, NodeSettings settings, LogDirectories directories)
-      throws IOException {
+  private static List<Path> directoriesWithRestoreMarker(
+      Disk disk, NodeSettings settings, LogDirectories directories) throws IOException {
     List<Path> paths = new ArrayList<>(List.of(settings.metadataLogDir()));
     directories.all().forEach(each -> paths.add(each.path()));
     List<Path> marked = new ArrayList<>();
@@ -90,7 +90,7 @@ public final class OlderMetadata {
    */
   public static void removeMarks(Disk disk, NodeSettings settings, LogDirectories directories)
       throws IOException {
-    for (Path path : marked(disk, settings, directories)) {
+    for (Path path : directoriesWithRestoreMarker(disk, settings, directories)) {
       RestoreMark.METADATA.remove(disk, path);
     }
   }
@@ -98,10 +98,11 @@ public final class OlderMetadata {
   /**
    * Returns the metadata records that skip ahead in leader epochs and producer IDs, and that add
    * the partitions found only on disk. Empty if the metadata is current.
+   *
    * @throws IOException if the node must not start; the message is for the operator
    */
   public List<MetadataRecord> repairs() throws IOException {
-    boolean isMarked = !marked(world.disk(), settings, directories).isEmpty();
+    boolean isMarked = !directoriesWithRestoreMarker(world.disk(), settings, directories).isEmpty();
     boolean isNoted = notes.stream().anyMatch(each -> each.version() > image.version());
     if (!isMarked && !isNoted && notes.size() == directories.all().size()) {
       return List.of();
@@ -113,7 +114,7 @@ public final class OlderMetadata {
                   + " backup. If it is lost, see 'barnabas strays --help'")
               .formatted(quorum));
     }
-    if (!isMarked && !isNoted && logs.keySet().stream().noneMatch(this::isAhead)) {
+    if (!isMarked && !isNoted && logs.keySet().stream().noneMatch(this::hasLogEpochAboveMetadata)) {
       return List.of();
     }
     List<RecoveredTopic> newer = newerTopics();
@@ -147,7 +148,7 @@ public final class OlderMetadata {
     }
   }
 
-  private boolean isAhead(TopicIdPartition id) {
+  private boolean hasLogEpochAboveMetadata(TopicIdPartition id) {
     return image
         .partition(id.topicId(), id.partition())
         .filter(state -> state.leaderEpoch() < logs.getOrDefault(id, -1))
@@ -191,7 +192,7 @@ public final class OlderMetadata {
         .values()
         .stream()
         .filter(all -> all.stream().map(TopicIdPartition::topicId).distinct().count() == 1)
-        .filter(all -> all.stream().anyMatch(this::isNewer))
+        .filter(all -> all.stream().anyMatch(this::isMissingFromMetadata))
         .filter(all -> mayTakeName(all.getFirst()))
         .map(all ->
             new RecoveredTopic(
@@ -212,7 +213,7 @@ public final class OlderMetadata {
             == directories.all().size();
   }
 
-  private boolean isNewer(TopicIdPartition id) {
+  private boolean isMissingFromMetadata(TopicIdPartition id) {
     return image.partition(id.topicId(), id.partition()).isEmpty()
         && image
             .topicById(id.topicId())

@@ -36,6 +36,7 @@ final class PeerDisks {
 
   /**
    * The latest query for one broker's disk latency.
+   *
    * @param latencyNanos completes with the latency, or empty if the query has failed
    * @param earlierNanos the result of the previous query during the same stall
    */
@@ -69,20 +70,21 @@ final class PeerDisks {
   /**
    * Returns the known disk latency of each sampled broker, and sends a new query to those that have
    * responded.
+   *
    * @param sinceNanos the time at which this broker's disk stalled; older results are discarded
    */
   List<OptionalLong> latenciesNanos(long sinceNanos) {
     ClusterImage image = images.get();
     if (image.version() != peersVersion) {
       peersVersion = image.version();
-      peers = inSyncWithThis(image);
+      peers = brokersSharingPartitions(image);
     }
     asked.keySet().retainAll(peers);
     asked.values().removeIf(each -> each.atNanos() - sinceNanos < 0);
     return peers.stream().map(peer -> latencyNanos(image, peer)).toList();
   }
 
-  private List<Integer> inSyncWithThis(ClusterImage image) {
+  private List<Integer> brokersSharingPartitions(ClusterImage image) {
     return image.topics().values().stream()
         .flatMap(topic -> topic.partitions().values().stream())
         .filter(partition -> partition.replicas().contains(self.id()))

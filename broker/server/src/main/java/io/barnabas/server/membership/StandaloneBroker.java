@@ -48,11 +48,11 @@ public final class StandaloneBroker {
             .withFeatures(self.features());
     try {
       long epoch = controller.submit(command).join().epoch();
-      directories.all().forEach(each -> each.onFailure(cause -> tell(epoch)));
+      directories.all().forEach(each -> each.onFailure(cause -> reportDirectoryStatus(epoch)));
       controller.onImage(image -> {
-        boolean isKnown = image.broker(self.id()).filter(this::isAsItIs).isPresent();
+        boolean isKnown = image.broker(self.id()).filter(this::matchesDirectoryStatus).isPresent();
         if (!isKnown) {
-          tell(epoch);
+          reportDirectoryStatus(epoch);
         }
       });
     } catch (CompletionException e) {
@@ -61,14 +61,14 @@ public final class StandaloneBroker {
     }
   }
 
-  private boolean isAsItIs(BrokerImage known) {
+  private boolean matchesDirectoryStatus(BrokerImage known) {
     Set<Uuid> failed = news.failed().get();
     return failed.isEmpty()
         ? Set.copyOf(known.cordoned()).equals(Set.copyOf(news.cordoned().get()))
         : known.directories().stream().noneMatch(failed::contains);
   }
 
-  private void tell(long epoch) {
+  private void reportDirectoryStatus(long epoch) {
     BrokerHeartbeat command =
         new BrokerHeartbeat(
             self.id(),

@@ -113,7 +113,7 @@ public final class Backups {
    * again, and so would never retry them.
    */
   void forgetFailedDeletions() {
-    deletions.isNotDue(OLD_BACKUPS);
+    deletions.markNotDue(OLD_BACKUPS);
   }
 
   /**

@@ -66,7 +66,7 @@ final class RestoreTarget implements AutoCloseable {
         Stream.of(RemoteSegmentsTopic.NAME, Topic.GROUP_METADATA_TOPIC_NAME)
             .filter(name -> node.image().topicByName(name).isEmpty())
             .toList();
-    missing.forEach(creator::begin);
+    missing.forEach(creator::startCreating);
     return missing.isEmpty();
   }
 

@@ -64,8 +64,9 @@ public final class SegmentClient implements AutoCloseable {
 
   /**
    * Sends a command that changes a partition's list of remote segments to its coordinator.
+   *
    * @return completes in bounded time. After an {@link ApiException} the command may still have
-   * taken effect
+   *     taken effect
    */
   public CompletableFuture<LogSummary> submit(SegmentCommand command) {
     return send(command.key(), Request.of(command));
@@ -74,7 +75,7 @@ public final class SegmentClient implements AutoCloseable {
   CompletableFuture<LogSummary> send(LogKey key, Request request) {
     ClusterImage image = local.runtime().image();
     if (image.topicByName(RemoteSegmentsTopic.NAME).isEmpty()) {
-      creator.begin(RemoteSegmentsTopic.NAME);
+      creator.startCreating(RemoteSegmentsTopic.NAME);
     }
     int node = Coordinator.nodeOf(image, RemoteSegmentsTopic.NAME, key.coordinatorKey());
     if (node == PartitionImage.NO_LEADER) {

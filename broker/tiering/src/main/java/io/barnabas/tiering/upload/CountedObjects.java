@@ -79,11 +79,12 @@ public final class CountedObjects {
 
   /**
    * Clears the report of failed deletions if none failed during a sweep, which retries them all.
+   *
    * @param before the counts of deletions when the sweep began
    */
   public void sweepEnded(Traffic before) {
     if (deletions().errors() == before.errors()) {
-      status.isNotDue(SEGMENTS);
+      status.markNotDue(SEGMENTS);
     }
   }
 

@@ -78,7 +78,7 @@ final class CommandBacklog {
     lock.lock();
     try {
       if (heap.freeBytes() == 0) {
-        heap.refused();
+        heap.recordRefusal();
         return false;
       }
       entries.put(command, entry);

@@ -121,7 +121,7 @@ public final class StateMemory {
         claim();
         return true;
       }
-      heap.refused();
+      heap.recordRefusal();
       if (refusals.isDue("")) {
         LOG.warn(
             "This node refuses requests with COORDINATOR_NOT_AVAILABLE, because its {} take {} MiB"

@@ -91,7 +91,7 @@ public final class CleaningPass {
       buildOffsetMap(state, from, upTo, transactions, newest);
       end = newest.latestOffset() + 1;
       if (end <= from && taken < wanted) {
-        heap.refused();
+        heap.recordRefusal();
         throw new CleaningAbortedException(
             "the keys of one batch do not fit", new IOException("the heap is full"));
       } else if (end <= from) {

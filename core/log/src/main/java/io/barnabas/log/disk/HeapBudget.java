@@ -83,7 +83,7 @@ public final class HeapBudget {
 
     /** Records that something was refused because this heap share was exhausted. */
     public void recordRefusal() {
-      heap.refused();
+      heap.recordRefusal();
     }
 
     /** Returns the log's heap to the budget. Further calls do nothing. */

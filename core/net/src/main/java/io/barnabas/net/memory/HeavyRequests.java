@@ -130,7 +130,7 @@ public final class HeavyRequests {
         return new Share(
             clock.nanoTime() - beganNanos,
             takenBytes < wantedBytes ? takenBytes : heap.maxBytes(),
-            takenBytes < wantedBytes ? heap::refused : () -> {},
+            takenBytes < wantedBytes ? heap::recordRefusal : () -> {},
             () -> leave(bytes, takenBytes));
       } finally {
         monitor.unlock();

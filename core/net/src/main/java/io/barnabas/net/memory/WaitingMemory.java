@@ -81,7 +81,7 @@ public final class WaitingMemory {
             evicted.add(next.getKey());
             heldBytes -= next.getValue();
             oldest.remove();
-            heap.refused();
+            heap.recordRefusal();
           }
         }
         heap.set(heldBytes);
@@ -130,7 +130,7 @@ public final class WaitingMemory {
     public boolean mayEnqueue() {
       boolean hasRoom = queued.freeBytes() > 0;
       if (!hasRoom) {
-        queued.refused();
+        queued.recordRefusal();
       }
       return hasRoom;
     }

@@ -114,7 +114,7 @@ final class ConnectionSlots {
 
   private void refused() {
     if (taken < most) {
-      heap.refused();
+      heap.recordRefusal();
     }
     if (!full) {
       LOG.warn(

@@ -54,7 +54,7 @@ final class ExpiryCheck {
                 expiresMs(first),
                 state(first, nowMs)))
         .ifPresent(expiry -> {
-          world.tasks().note(expiry);
+          world.tasks().recordCertificateExpiry(expiry);
           log(expiry, nowMs);
         });
   }

@@ -100,7 +100,7 @@ public final class HeapAllowance {
   }
 
   /** Records that the share's limit has caused some work to be refused or delayed. */
-  public void refused() {
+  public void recordRefusal() {
     refusals.increment();
     refusedMs = OptionalLong.of(wallTimeMs.getAsLong());
   }

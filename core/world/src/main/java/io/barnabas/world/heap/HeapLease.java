@@ -44,7 +44,7 @@ public final class HeapLease implements AutoCloseable {
    */
   public boolean tryTake(long bytes) {
     if (share.isPresent() && !share.get().tryTake(bytes)) {
-      share.get().refused();
+      share.get().recordRefusal();
       return false;
     }
     heldBytes += bytes;

@@ -45,7 +45,7 @@ public final class TaskBoard {
    * Records the earliest expiry among a listener's certificates, replacing the result of the
    * previous check.
    */
-  public void note(CertificateExpiry expiry) {
+  public void recordCertificateExpiry(CertificateExpiry expiry) {
     certificates.put(expiry.listener(), expiry);
   }
 

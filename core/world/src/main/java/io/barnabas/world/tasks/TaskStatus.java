@@ -26,6 +26,7 @@ public final class TaskStatus {
 
   /**
    * A background task's state at one moment.
+   *
    * @param successAgeMs the time since its last success; empty if it has had none
    * @param failedAttempts the number of failures since the process started
    * @param failures the current failures: persistent ones first, and then the oldest first
@@ -39,8 +40,9 @@ public final class TaskStatus {
 
   /**
    * A series of consecutive failures of a task for one subject.
+   *
    * @param subject what the task works on, such as a data directory; empty if the task has only one
-   * subject
+   *     subject
    * @param reason the reason for the latest failure
    * @param ageMs the time since the first failure
    * @param hasLasted false while the next attempt may well succeed, as during a failover
@@ -70,7 +72,7 @@ public final class TaskStatus {
    * Records the start of an attempt that could hang. If no outcome is reported within the limit,
    * the task counts as failing.
    */
-  public void began(String subject, long limitNanos) {
+  public void recordAttemptStart(String subject, long limitNanos) {
     locked(() -> {
       if (running.size() < MAX_SUBJECTS) {
         running.put(shortened(subject), new Attempt(nanoTime.getAsLong(), limitNanos));
@@ -85,7 +87,7 @@ public final class TaskStatus {
   public void succeeded(String subject) {
     locked(() -> {
       succeededNanos = OptionalLong.of(nanoTime.getAsLong());
-      isNotDue(subject);
+      markNotDue(subject);
     });
   }
 
@@ -93,7 +95,7 @@ public final class TaskStatus {
    * Clears a subject's failures without recording a success, as when another node has taken over
    * the work.
    */
-  public void isNotDue(String subject) {
+  public void markNotDue(String subject) {
     locked(() -> {
       running.remove(shortened(subject));
       streaks.remove(shortened(subject));

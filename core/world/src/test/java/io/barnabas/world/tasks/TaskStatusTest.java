@@ -71,7 +71,7 @@ class TaskStatusTest {
   void havingNothingToDoIsNoSuccess() {
     TaskStatus status = board.of(REPLICA_DELETIONS);
     status.failed("a", "denied");
-    status.isNotDue("a");
+    status.markNotDue("a");
     assertThat(status.outcomes().failures()).isEmpty();
     assertThat(status.outcomes().successAgeMs()).isEmpty();
   }
@@ -89,7 +89,7 @@ class TaskStatusTest {
   @Test
   void anAttemptThatDoesNotEndFails() {
     TaskStatus status = board.of(BACKUPS);
-    status.began("", TimeUnit.SECONDS.toNanos(10));
+    status.recordAttemptStart("", TimeUnit.SECONDS.toNanos(10));
     pass(10);
     assertThat(status.outcomes().failures()).isEmpty();
     pass(1);

@@ -198,7 +198,7 @@ class ForwardingTest {
           machine,
           new ConnectionLimits(100, 1 << 20, 10 << 20, 60_000),
           List.of(new ListenerBinding(LISTENER, new InetSocketAddress(PORT))),
-          pipeline.byListener(id, Set.of(LISTENER), "CONTROLLER").apply(LISTENER));
+          pipeline.handlersByListener(id, Set.of(LISTENER), "CONTROLLER").apply(LISTENER));
     }
 
     private void register() {

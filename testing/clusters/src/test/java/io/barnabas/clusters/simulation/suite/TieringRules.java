@@ -53,10 +53,12 @@ final class TieringRules {
             Mutation.replace(
                     "tiering.BackgroundTasks",
                     "failed(name, StoreFailures.reason(e))",
-                    "isNotDue(name)")
+                    "markNotDue(name)")
                 .and(
                     Mutation.replace(
-                        "tiering.BackgroundTasks", "failed(name, e.toString())", "isNotDue(name)")),
+                        "tiering.BackgroundTasks",
+                        "failed(name, e.toString())",
+                        "markNotDue(name)")),
             "the store denies listings for long"));
   }
 
