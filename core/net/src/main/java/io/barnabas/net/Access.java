@@ -11,36 +11,50 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 @FunctionalInterface
 public interface Access {
-  /** Allows everything: for a node without ACLs. */
+  /** Allows every operation on every resource. A node without ACLs uses this instance. */
   Access UNLIMITED = (operation, type, name) -> true;
 
-  /** Whether the client may do the operation on the resource that it has named. */
+  /**
+   * Returns whether the ACLs allow the client the operation on a resource that its request names.
+   */
   boolean allows(AclOperation operation, ResourceType type, String name);
 
   /**
-   * Whether the client may see a resource that it has not named, in a list of all. A refusal is no
-   * mistake of the client, so it is not logged.
+   * Returns whether a resource that the client did not name may appear in a listing, such as that
+   * of all topics. A denial is not the client's mistake, so it is not logged.
    */
   default boolean shows(AclOperation operation, ResourceType type, String name) {
     return allows(operation, type, name);
   }
 
-  /** Whether an ACL denies the operation, as opposed to none allowing it. Nothing is logged. */
+  /**
+   * Returns whether an ACL explicitly denies the operation, as opposed to no ACL allowing it.
+   * Nothing is logged.
+   */
   default boolean denies(AclOperation operation, ResourceType type, String name) {
     return false;
   }
 
-  /** Whether there may be a resource of the type on which the client may do the operation. */
+  /**
+   * Returns whether the ACLs may allow the client the operation on at least one resource of the
+   * given type.
+   */
   default boolean allowsSome(AclOperation operation, ResourceType type) {
     return allows(operation, type, ResourcePattern.WILDCARD_RESOURCE);
   }
 
-  /** Whether the client may send a request that only nodes send. A refusal is logged. */
+  /**
+   * Returns whether the client has the ClusterAction permission, which requests between nodes need.
+   * A denial is logged.
+   */
   default boolean allowsAsNode() {
     return allowsOnCluster(AclOperation.CLUSTER_ACTION);
   }
 
-  /** As {@link #allowsAsNode}, for requests that clients send, too. Nothing is logged. */
+  /**
+   * Returns whether the client has the ClusterAction permission and so may be another node. Used
+   * for requests that ordinary clients send too, so a denial is not logged.
+   */
   default boolean mayBeNode() {
     return shows(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }

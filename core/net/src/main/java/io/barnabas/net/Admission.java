@@ -8,7 +8,10 @@ import org.apache.kafka.common.protocol.Errors;
  * threads of connections call it for every request. Thread-safe; must not wait.
  */
 public interface Admission {
-  /** Admits every request: for a node without ACLs and quotas. */
+  /**
+   * Admits every request and allows every operation. A node without ACLs and quotas uses this
+   * instance.
+   */
   Admission UNLIMITED =
       new Admission() {
         @Override
@@ -22,26 +25,34 @@ public interface Admission {
         }
       };
 
-  /** The error that refuses the whole request; NONE admits it. */
+  /** Returns the error with which the whole request is rejected, or NONE if its handler may run. */
   Errors admit(Client client, String clientId, ApiKeys api);
 
-  /** As the other {@code admit}. Notes why the ACLs deny the request. */
+  /**
+   * Returns the error with which the whole request is rejected, or NONE if its handler may run. If
+   * the ACLs deny the request, records the reason in the client's activity.
+   */
   default Errors admit(Client client, String clientId, ApiKeys api, ClientActivity activity) {
     return admit(client, clientId, api);
   }
 
   /**
-   * The client's permissions under the current ACLs.
-   *
-   * @param api of the request that needs them
+   * Returns the client's permissions under the current ACLs.
+   * @param api the API of the request that needs the permissions
    */
   Access access(Client client, ApiKeys api);
 
-  /** As the other {@code access}. Notes why the ACLs deny an operation. */
+  /**
+   * Returns the client's permissions under the current ACLs. The returned object records the reason
+   * for each denial in the client's activity.
+   */
   default Access access(Client client, ApiKeys api, ClientActivity activity) {
     return access(client, api);
   }
 
-  /** Called after a client failed to authenticate, or sent another request first. */
+  /**
+   * Called after a client failed to authenticate, or sent an ordinary request before it had
+   * authenticated.
+   */
   default void loginFailed(Client client, String reason) {}
 }

@@ -8,10 +8,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * #respond}, {@link #respondNothing} and {@link #close}, once. None of them waits for the client.
  */
 public interface Call {
-  /** The version in which the client sent the request. */
+  /** Returns the API version in which the client sent the request. */
   short version();
 
-  /** The client id in the request; empty if there is none. */
+  /** Returns the client id from the request header, or an empty string if the header has none. */
   String clientId();
 
   Client client();
@@ -19,7 +19,10 @@ public interface Call {
   /** The client's permissions on the resources that the request names. */
   Access access();
 
-  /** Takes notes about the client, if it has a connection to this node. */
+  /**
+   * Returns the recorder for this client's entry in the node's table of clients. It discards
+   * everything if the client has no connection to this node.
+   */
   default ClientActivity activity() {
     return ClientActivity.NONE;
   }
@@ -31,49 +34,51 @@ public interface Call {
   void respond(ApiMessage response);
 
   /**
-   * Responds on a thread that may wait for the client, such as one that serves only this call. It
-   * sends the response itself if it can, which saves waking the writing thread.
+   * Responds from a thread that may block on the client's socket, such as a thread that serves only
+   * this call. If possible, the calling thread writes the response itself, which saves waking the
+   * connection's writing thread.
    */
   default void respondHere(ApiMessage response) {
     respond(response);
   }
 
   /**
-   * Runs an action after the handlers of the Produce requests that have arrived together with this
-   * one, so that one fsync and one round of replication serve them all. If one of those handlers
-   * waits, for a disk or a new leader, so does the action. Only for the handler's own thread,
-   * before it returns.
+   * Runs an action after the handlers of all Produce requests that arrived together with this
+   * request, so that one fsync and one round of replication serve them all. If one of those
+   * handlers waits for a disk or a new leader, the action is delayed too. Only the handler's own
+   * thread may call this, before the handler returns.
    */
   default void afterBurst(Runnable action) {
     action.run();
   }
 
   /**
-   * Says that the response waits for a round of replication. As {@link #afterBurst}, only for the
-   * handler's thread.
+   * Tells the connection that this call's response waits for a round of replication, so that the
+   * connection may let the next Produce requests accumulate. Only the handler's own thread may call
+   * this, before the handler returns.
    */
   default void awaitsFollowers() {}
 
-  /** Ends a call without a response: a produce request with acks=0. */
+  /** Completes the call without sending a response, as a Produce request with acks=0 requires. */
   void respondNothing();
 
   /**
-   * Stops reading from the connection until a stage ends, and keeps the request's bytes until then.
-   * So a handler can go on with the request on another thread, such as after another node has
-   * responded. Must be called before the handler returns. The stage must end in a bounded time,
-   * even if the client has gone.
+   * Stops reading from the connection and keeps the request's bytes valid until the given stage
+   * completes. This lets a handler continue with the request on another thread, for example after
+   * another node has responded. Must be called before the handler returns. The stage must complete
+   * in a bounded time, even if the client has disconnected.
    */
   void holdUntil(CompletionStage<?> done);
 
   /**
-   * Stops reading from the connection for this time, but still responds to the requests that were
-   * read. Any thread may call this before it responds.
+   * Throttles the client: stops reading from its connection for the given time, but still responds
+   * to the requests already read. Any thread may call this before it responds.
    */
   void holdFor(long nanos);
 
   /**
-   * Tells that the handler has waited for other nodes for this time, before it returns. That time
-   * is no work, so it does not count in the client's quota.
+   * Reports, before the handler returns, how long the handler waited for other nodes. Waiting is
+   * not work, so this time does not count against the client's quota.
    */
   default void waited(long nanos) {}
 

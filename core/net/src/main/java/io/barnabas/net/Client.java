@@ -7,15 +7,14 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * The other end of a connection.
- *
+ * Identifies the client at the other end of a connection.
  * @param connectionId unique for as long as the node runs
  * @param listenerName the listener that the client connected to, PLAINTEXT for example
  * @param remoteAddress the client's address; without a port if another node forwarded the request
- * @param principal the client's proven identity
+ * @param principal the client's authenticated identity
  * @param software the client's library
- * @param browser if this is a client of the web console, the address of the browser that it works
- *     for. The client says so in its id, so this is for people to read, and grants nothing
+ * @param browser if the client is the web console, the address of the browser on whose behalf it
+ * acts. The address comes from the client id, so it is for display only and grants nothing
  */
 public record Client(
     long connectionId,
@@ -26,13 +25,13 @@ public record Client(
     ClientSoftware software,
     Optional<String> browser) {
 
-  /** The client id of the web console is this, followed by the address of the browser. */
+  /** The start of the web console's client id. The address of the user's browser follows it. */
   public static final String CONSOLE_ID_PREFIX = "barnabas-console@";
 
   private static final Pattern CONSOLE_ID =
       Pattern.compile(CONSOLE_ID_PREFIX + "([0-9a-f.:]{1,45})");
 
-  /** A client that has not named its library. */
+  /** Creates a client whose library name and version are not known. */
   public Client(
       long connectionId,
       String listenerName,
@@ -49,7 +48,7 @@ public record Client(
         Optional.empty());
   }
 
-  /** A client that has proved no identity. */
+  /** Creates an anonymous client, which has not authenticated. */
   public Client(
       long connectionId,
       String listenerName,
@@ -66,14 +65,17 @@ public record Client(
     return connectionId >= 0;
   }
 
-  /** The client's address in digits. */
+  /** Returns the client's numeric IP address, or its host name if the address is unresolved. */
   public String host() {
     return remoteAddress.getAddress() == null
         ? remoteAddress.getHostString()
         : remoteAddress.getAddress().getHostAddress();
   }
 
-  /** The key for rations of the heap: the principal, or the host of an anonymous client. */
+  /**
+   * Returns the key under which this client's use of the heap is limited: its principal, or its
+   * host if it is anonymous.
+   */
   public String user() {
     return principal.equals(KafkaPrincipal.ANONYMOUS) ? "/" + host() : principal.toString();
   }
@@ -88,7 +90,10 @@ public record Client(
         connectionId, listenerName, localAddress, remoteAddress, principal, named, browser);
   }
 
-  /** The same client after it has given its id. */
+  /**
+   * Returns a copy with the browser address from the client id if that id is the web console's.
+   * Otherwise returns this client unchanged.
+   */
   public Client named(String clientId) {
     Matcher console = CONSOLE_ID.matcher(clientId);
     return console.matches()
@@ -103,7 +108,10 @@ public record Client(
         : this;
   }
 
-  /** The client's address for log lines. */
+  /**
+   * Returns the client's host for log lines. For the web console, the browser's address is
+   * appended.
+   */
   public String place() {
     return host() + browser.map(address -> " (console, for " + address + ")").orElse("");
   }

@@ -1,19 +1,18 @@
 package io.barnabas.net;
 
 /**
- * Takes notes about one client for the node's table of clients. The notes have the time of the
- * client's latest request. Thread-safe; never waits for I/O.
+ * Records what one client does, for the node's table of clients. Each observation gets the time of
+ * the client's latest request. Thread-safe; never waits for I/O.
  */
 public interface ClientActivity {
-  /** Drops all notes. */
+  /** An instance that records nothing, for clients that are not in the table of clients. */
   ClientActivity NONE = new ClientActivity() {};
 
-  /** Notes an append. */
+  /** Records that the client has appended this many bytes to a topic. */
   default void produced(String topic, int bytes) {}
 
   /**
-   * Notes a consumer's read of a partition that exists.
-   *
+   * Records that a consumer has fetched from an existing partition.
    * @param isAtEnd whether there was nothing to read
    */
   default void fetched(String topic, int partition, long offset, int bytes, boolean isAtEnd) {}
@@ -21,20 +20,22 @@ public interface ClientActivity {
   default void refused(RefusedRequest request) {}
 
   /**
-   * Notes a pause.
-   *
-   * @param quota such as producer_byte_rate
+   * Records that the client was paused because it exceeded a quota.
+   * @param quota the quota's name, such as producer_byte_rate
    */
   default void throttled(String quota, double limit, long pauseNanos) {}
 
   /**
-   * Whether the caller must measure its write and call {@link #waited}. One write of a client is
-   * measured at a time, so no long wait is missed.
+   * Returns true if the caller must time its current write and report the result to {@link
+   * #waited}. One write of a client is timed at any moment, so no long wait is missed.
    */
   default boolean claimSample() {
     return false;
   }
 
-  /** Notes how long a write waited for the leader's fsync, and then for the followers. */
+  /**
+   * Records how long a write waited for the leader's fsync, and how long it then waited for the
+   * followers.
+   */
   default void waited(long diskNanos, long replicasNanos) {}
 }

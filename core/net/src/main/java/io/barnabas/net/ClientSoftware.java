@@ -6,16 +6,25 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 
 /** The name and version of a client's library, as its ApiVersions request gives them. */
 public record ClientSoftware(String name, String version) {
-  /** The client has not named its library. Older clients never do. */
+  /**
+   * Stands for a client that has not sent its library's name and version. Older clients never send
+   * them.
+   */
   public static final ClientSoftware UNKNOWN = new ClientSoftware("unknown", "unknown");
 
-  /** Limits the length, because each open connection keeps a name and a version. */
+  /**
+   * The length at which a library's name or version is cut off, because each open connection keeps
+   * both in memory.
+   */
   private static final int MAX_CHARACTERS = 100;
 
   private static final Pattern WORD =
       Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
-  /** Reads a request of version 3 or newer. Empty if Kafka refuses such a name or version. */
+  /**
+   * Extracts the library's name and version from an ApiVersions request of version 3 or newer.
+   * Returns empty if Kafka would reject either as invalid.
+   */
   public static Optional<ClientSoftware> of(ApiVersionsRequestData request) {
     String name = request.clientSoftwareName();
     String version = request.clientSoftwareVersion();

@@ -21,19 +21,18 @@ public record ConnectionRateLimits(
   }
 
   /**
-   * The limits of one listener.
-   *
-   * @param most connections at a time
+   * The connection limits of one listener.
+   * @param most the maximum number of open connections
+   * @param perSecond the maximum number of new connections per second
    */
   public record OfListener(int most, int perSecond) {}
 
   /**
-   * The limits of the clients' hosts, by their addresses in digits.
-   *
-   * @param most connections of one host at a time
-   * @param mostOf the same for some hosts
-   * @param perSecond new connections of one host
-   * @param perSecondOf the same for some hosts
+   * The connection limits for each client host. Hosts are identified by their numeric IP addresses.
+   * @param most the default maximum of open connections of one host
+   * @param mostOf overrides of that maximum, by host
+   * @param perSecond the default maximum of new connections per second of one host
+   * @param perSecondOf overrides of that rate, by host
    */
   public record OfHosts(
       int most, Map<String, Integer> mostOf, int perSecond, Map<String, Integer> perSecondOf) {

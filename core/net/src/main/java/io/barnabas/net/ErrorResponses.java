@@ -14,18 +14,20 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Responds with one error for everything that the request asks for, built by Kafka's library. */
+/**
+ * Uses Kafka's library to build a response that has the same error for everything that a request
+ * names.
+ */
 public final class ErrorResponses {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorResponses.class);
 
   private ErrorResponses() {}
 
   /**
-   * The error response to a request that was parsed before.
-   *
-   * @param request with its header, from the buffer's position to its limit
-   * @return empty if the client expects no response, or if the library takes the request's values
-   *     for invalid. Kafka has no response then either.
+   * Builds the error response to a request that was already parsed successfully once.
+   * @param request the request with its header, from the buffer's position to its limit
+   * @return empty if the client expects no response, or if Kafka's library rejects the request's
+   * values. Kafka sends no response in these cases either.
    */
   public static Optional<ApiMessage> of(ByteBuffer request, Errors error) {
     ByteBuffer body = request.duplicate();
@@ -42,7 +44,8 @@ public final class ErrorResponses {
     }
     if (parsed.data() instanceof DescribeUserScramCredentialsRequestData all
         && all.users() == null) {
-      // The library fails on null, which means the same.
+      // Kafka's library fails on a null list of users. An empty list has the same meaning: all
+      // users.
       all.setUsers(List.of());
     }
     AbstractResponse response = parsed.getErrorResponse(0, error.exception());

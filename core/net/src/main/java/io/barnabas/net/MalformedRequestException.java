@@ -3,8 +3,8 @@ package io.barnabas.net;
 import io.barnabas.reports.clients.FailedConnection.Cause;
 
 /**
- * The client's bytes are not a valid request, or one that is too long for the heap. The message is
- * one sentence for the log.
+ * Thrown if a client's bytes are not a valid request, or if the request is too large for the heap.
+ * The message is one sentence for the log.
  */
 public final class MalformedRequestException extends Exception {
   private final String reason;

@@ -8,35 +8,37 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * A connection at a listener that also carries another protocol. A {@link ClientServer}
- * authenticates its client as any other. Then a request with {@link #HAND_OVER} as its API key
- * takes the connection away from that server.
+ * A connection to a listener that carries a second protocol besides Kafka's. A {@link ClientServer}
+ * first authenticates the client as usual. A request with the API key {@link #HAND_OVER} then
+ * transfers the connection from that server to the second protocol's handler.
  */
 public final class NodeConnection extends ForwardingConnection {
-  /** Kafka's API keys are not negative. */
+  /**
+   * The pseudo API key with which a client asks to switch the connection to the second protocol. It
+   * is negative, so it cannot collide with Kafka's API keys.
+   */
   public static final short HAND_OVER = (short) 0xBA5E;
 
   private final KafkaPrincipal principal;
   private final Successor successor;
 
-  /** Whether the stream is closed or handed over. */
+  /** Set once the underlying stream has been closed or handed over to the second protocol. */
   private final AtomicBoolean over = new AtomicBoolean();
 
   public interface Successor {
     /**
-     * Runs on the connection's reading thread. The server has sent all its responses.
-     *
-     * @param client is authenticated, as far as the listener asks for that
-     * @param request what follows the API key; valid during the call
-     * @param stream this method must close it or keep it
+     * Takes over a connection that switches from Kafka's protocol to another protocol. Runs on the
+     * connection's reading thread, after the server has sent all its responses.
+     * @param client the client, authenticated if the listener requires that
+     * @param request the bytes after the API key; valid only during the call
+     * @param stream the connection, which this method must close or keep
      */
     void take(Client client, ByteBuffer request, Connection stream);
   }
 
   /**
-   * Wraps a stream whose TLS handshake is done, if it has one.
-   *
-   * @param principal counts if the listener has no SASL
+   * Wraps a stream whose TLS handshake, if it has one, is complete.
+   * @param principal the client's identity, used if the listener has no SASL
    */
   public NodeConnection(Connection stream, KafkaPrincipal principal, Successor successor) {
     super(stream);
@@ -52,7 +54,10 @@ public final class NodeConnection extends ForwardingConnection {
     return frame.getShort(frame.position()) == HAND_OVER;
   }
 
-  /** From now on {@link #close} does nothing. */
+  /**
+   * Passes the underlying stream to the second protocol's handler, unless it is already closed.
+   * Afterwards {@link #close} does nothing.
+   */
   public void handOver(Client client, ByteBuffer frame) {
     if (over.compareAndSet(false, true)) {
       successor.take(client, frame.position(frame.position() + Short.BYTES), stream);

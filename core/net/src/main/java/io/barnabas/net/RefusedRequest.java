@@ -11,11 +11,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error that a client gets for a request, or for a part of one.
- *
- * @param error NONE for invalid records that were stored all the same
- * @param offset that a fetch asked for
- * @param message may name the resource, but no other one and no file
+ * Describes an error that a client got for a request or for a part of one.
+ * @param error the error code; NONE for invalid records that were stored anyway
+ * @param offset the offset that a fetch asked for
+ * @param message may name the resource, but no other resource and no file
  */
 public record RefusedRequest(
     ApiKeys api,
@@ -25,7 +24,10 @@ public record RefusedRequest(
     OptionalLong offset,
     Optional<String> message,
     Optional<Denial> denial) {
-  /** Longer names are left out, because ACLs cannot be checked for a part of a name. */
+  /**
+   * The longest resource name that is recorded. A longer name is dropped instead of shortened,
+   * because ACLs cannot be checked for a part of a name.
+   */
   private static final int MAX_NAME_CHARACTERS = 256;
 
   private static final int MAX_MESSAGE_CHARACTERS = 500;
@@ -51,8 +53,7 @@ public record RefusedRequest(
   }
 
   /**
-   * The same about a partition.
-   *
+   * Returns a copy that refers to the given partition.
    * @param topic empty if the request has an unknown topic id
    */
   public RefusedRequest on(Optional<String> topic, int index) {

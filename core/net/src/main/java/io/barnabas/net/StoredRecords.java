@@ -6,8 +6,8 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
 /**
- * Records of a response that the connection sends from their files. They keep the files open, so
- * their creator passes them to {@link Call#respond} or closes them.
+ * Records of a response that the connection sends directly from their files. They keep the files
+ * open, so their creator must pass them to {@link Call#respond} or close them.
  */
 public final class StoredRecords implements BaseRecords, AutoCloseable {
   private final List<FileRegion> regions;
@@ -15,9 +15,8 @@ public final class StoredRecords implements BaseRecords, AutoCloseable {
   private final Runnable release;
 
   /**
-   * Records in files that stay open until {@link #close}.
-   *
-   * @param release releases the files; safe to repeat
+   * Wraps file regions whose files stay open until {@link #close}.
+   * @param release releases the files; must be safe to run twice
    */
   public StoredRecords(List<FileRegion> regions, int sizeBytes, Runnable release) {
     this.regions = regions;
@@ -25,7 +24,7 @@ public final class StoredRecords implements BaseRecords, AutoCloseable {
     this.release = release;
   }
 
-  /** The parts of the files, in order. */
+  /** Returns the file regions that hold the records, in the order in which they are sent. */
   public List<FileRegion> regions() {
     return regions;
   }

@@ -16,16 +16,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The clients of one node. When the table is full, each principal keeps an equal share, and within
- * that each host. A host loses its closed clients first, then those that only bootstrapped, then
- * those that have been quiet longest. Thread-safe. A row's lock may be taken under the table's, but
- * not the reverse.
+ * Tracks the recent activity of this node's clients, one row for each. When the table is full, each
+ * principal keeps an equal share, and within that each host. A host's disconnected clients are
+ * evicted first, then those that only bootstrapped, then those that have been idle longest.
+ * Thread-safe. A row's lock may be taken under the table's lock, but not the reverse.
  */
 public final class ClientTable {
-  /** Bounds the work of a report and of an eviction on a large heap. */
+  /**
+   * The table's maximum size however large the heap is. It bounds the work of a report and of an
+   * eviction.
+   */
   private static final long MAX_BYTES = 16L << 20;
 
-  /** One client's report must fit into a response, and takes five times its heap as JSON. */
+  /**
+   * The maximum heap for the list of topics of one client. The client's report must fit into a
+   * response, and its JSON is five times as large.
+   */
   private static final long MAX_TOPIC_BYTES = 256L << 10;
 
   private static final long KEEP_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -41,15 +47,17 @@ public final class ClientTable {
   private final FailedConnections failures;
   private final Mutex lock = new Mutex();
 
-  /** Sorted, because clients choose their ids and so their hash codes. */
+  /**
+   * The row of each client. The map is sorted instead of hashed, because clients choose their ids
+   * and could provoke hash collisions.
+   */
   private final Map<ClientKey, TrackedClient> rows = new TreeMap<>(KEY_ORDER);
 
   private long rowsBytes;
 
   /**
-   * An empty table.
-   *
-   * @param heapBytes the most heap that it may take
+   * Creates an empty table.
+   * @param heapBytes the maximum heap that the table may use
    */
   public ClientTable(Clock clock, long heapBytes) {
     this.clock = clock;
@@ -58,12 +66,17 @@ public final class ClientTable {
     maxRowsBytes = maxBytes - maxBytes / 8;
   }
 
-  /** Begins to follow a new connection. */
+  /**
+   * Creates the tracker through which a new connection records its client's activity in this table.
+   */
   public ConnectionTracker track() {
     return new ConnectionTracker(this);
   }
 
-  /** Counts a connection in the client's row, which may be new. */
+  /**
+   * Adds a connection to the client's row and returns the row. Creates the row if it does not
+   * exist.
+   */
   TrackedClient connect(Client client, String clientId, long nowNanos) {
     ClientKey key =
         new ClientKey(
@@ -117,7 +130,10 @@ public final class ClientTable {
     FairShare.surplus(byPrincipal, Usage::bytes, maxRowsBytes).forEach(this::evict);
   }
 
-  /** Evicts the clients that left long ago, and returns the others. */
+  /**
+   * Evicts the disconnected clients whose last request is more than an hour old, and returns the
+   * usage of the remaining rows.
+   */
   private List<Usage> expire(long nowNanos) {
     List<Usage> all = rows.values().stream().map(TrackedClient::usage).toList();
     all.stream()
@@ -132,9 +148,8 @@ public final class ClientTable {
   }
 
   /**
-   * Reports some clients, in the order of their ids.
-   *
-   * @param withPartitions whether to list the partitions that they fetch
+   * Returns reports on the clients that match the filter, sorted by client id.
+   * @param withPartitions whether to list the partitions that the clients fetch
    */
   public List<ClientReport> clients(Predicate<ClientKey> which, boolean withPartitions) {
     List<Usage> all = lock.locked(() -> expire(clock.nanoTime()));

@@ -9,11 +9,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the row of one connection's client, and keeps it for the next request. For the connection's
- * reading thread, unless a method says otherwise.
+ * Looks up the row of one connection's client in the table of clients, and caches it for the next
+ * request. Only the connection's reading thread may use it, unless a method says otherwise.
  */
 public final class ConnectionTracker {
-  /** With more open clients than fit, they must not evict each other with each request. */
+  /**
+   * The minimum time after a connection joined a row before it re-creates that row if it was
+   * evicted. Otherwise, with more connected clients than fit into the table, they would evict each
+   * other with every request.
+   */
   private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final ClientTable table;
@@ -26,12 +30,18 @@ public final class ConnectionTracker {
     this.table = table;
   }
 
-  /** Notes a request of a client that has not authenticated yet, and so gets no row. */
+  /**
+   * Remembers the client id from a request that came before authentication. An unauthenticated
+   * client gets no row in the table.
+   */
   public void receivedEarly(String id) {
     clientId = ClientsQuery.keptPartOf(id);
   }
 
-  /** Notes a request, and returns the row of its client. */
+  /**
+   * Records a request in its client's row and returns that row. Switches to another row if the
+   * client's id or identity has changed.
+   */
   public TrackedClient received(Client sender, String id, ApiKeys api, long nowNanos) {
     String kept = ClientsQuery.keptPartOf(id);
     TrackedClient current = row;
@@ -51,14 +61,18 @@ public final class ConnectionTracker {
   }
 
   /**
-   * Notes why the node closes the connection. Kafka's admin client sends its generated id only
-   * after it has authenticated, so an empty id is unknown. For any thread.
+   * Records why the node closes this connection. An empty client id counts as unknown, because
+   * Kafka's admin client sends its generated id only after it has authenticated. Any thread may
+   * call this.
    */
   public void failed(Client sender, FailedConnection.Cause cause, String message) {
     table.failed(sender, Optional.ofNullable(clientId).filter(id -> !id.isEmpty()), cause, message);
   }
 
-  /** Leaves the client's row. For the last thread of the connection. */
+  /**
+   * Removes this connection from its client's row. The connection's last running thread calls this
+   * when it ends.
+   */
   public void close() {
     if (row != null) {
       row.disconnected();

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The connections that failed lately. They have their own limit in bytes, because anyone can cause
- * them. Thread-safe.
+ * Keeps the recently failed connections for reports. They have their own limit in bytes, because
+ * anyone can cause them. Thread-safe.
  */
 final class FailedConnections {
   private static final int ENTRY_BYTES = 400;
@@ -21,14 +21,17 @@ final class FailedConnections {
   private final long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The oldest first. */
+  /** The recorded failures, ordered by their last occurrence with the oldest first. */
   private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>();
 
   private long bytes;
 
   private record Key(String host, String listener, Optional<String> clientId, Cause cause)
       implements Comparable<Key> {
-    /** Clients choose their ids. A map stays quick with equal hash codes if it can sort them. */
+    /**
+     * Orders keys by client id. Clients choose their ids, and a hash map stays fast despite
+     * colliding hash codes only if its keys are comparable.
+     */
     @Override
     public int compareTo(Key other) {
       return clientId.orElse("").compareTo(other.clientId.orElse(""));
@@ -82,7 +85,10 @@ final class FailedConnections {
     return removed;
   }
 
-  /** Each host keeps its share, and within that each cause. Among equals the newest stay. */
+  /**
+   * Evicts entries when the size limit is exceeded. Each host keeps a fair share, and within that
+   * each cause of failure. The oldest entries of a share go first.
+   */
   private void trim() {
     List<Entry> byCause =
         FairShare.order(
@@ -95,7 +101,10 @@ final class FailedConnections {
     return List.copyOf(entries.sequencedValues().reversed());
   }
 
-  /** The failures since a time, the newest first. Forgets the others. */
+  /**
+   * Returns the failures that occurred since the given time, the newest first, and discards all
+   * older ones.
+   */
   List<FailedConnection> report(ClockReading now, long sinceNanos) {
     lock.lock();
     try {

@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** Chooses the entries that stay in a full table, so that a flood displaces only its own. */
+/**
+ * Chooses which entries to evict from a full table, so that an owner that floods the table
+ * displaces only its own entries.
+ */
 final class FairShare {
   private FairShare() {}
 
   private record Ranked<T>(T entry, long bytesOfOwner) {}
 
   /**
-   * Orders entries so that each prefix gives all owners about the same bytes, unless an owner needs
-   * less. The entries of one owner keep their order.
+   * Sorts entries so that every prefix of the result gives all owners about the same number of
+   * bytes, unless an owner needs less. The entries of one owner keep their order.
    */
   static <T> List<T> order(List<T> entries, Function<T, ?> owner, ToLongFunction<T> bytes) {
     Map<Object, Long> used = new HashMap<>();
@@ -30,8 +33,8 @@ final class FairShare {
   }
 
   /**
-   * The entries to drop from a full table. Some space is left free, so that the table is not sorted
-   * for each new entry.
+   * Returns the entries at the end of the list that must be evicted so that the rest fit into three
+   * quarters of the limit. The free quarter avoids sorting the table for each new entry.
    */
   static <T> List<T> surplus(List<T> ordered, ToLongFunction<T> bytes, long maxBytes) {
     long leftBytes = maxBytes - maxBytes / 4;

@@ -2,9 +2,12 @@ package io.barnabas.net.clients;
 
 import java.util.concurrent.TimeUnit;
 
-/** How often something happened in a row, and when first and last. */
+/** A series of repeated events: their number, and the times of the first and the last. */
 record Occurrences(long count, long firstNanos, long lastNanos) {
-  /** After a longer gap, a new series begins. The longest pause of a quota is shorter. */
+  /**
+   * An event that follows the previous one after a longer gap than this begins a new series. The
+   * longest pause that a quota imposes is shorter.
+   */
   private static final long MAX_GAP_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   static Occurrences first(long nowNanos) {

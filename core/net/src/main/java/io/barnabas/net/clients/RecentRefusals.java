@@ -11,22 +11,26 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The last refusals and pauses of one client. For one thread at a time. */
+/** The most recent errors and quota pauses that one client got. Not thread-safe. */
 final class RecentRefusals {
   private static final int MAX_REFUSALS = 16;
   private static final int REFUSAL_BYTES = 400;
 
-  /** The newest first. */
+  /** The client's recent distinct errors, the newest first. */
   private final List<Entry> refusals = new ArrayList<>(0);
 
-  /** By the name of the quota, of which there are few. */
+  /**
+   * The client's recent throttling, by quota name. There are few quotas, so the map needs no limit.
+   */
   private final Map<String, Pauses> pauses = new TreeMap<>();
 
   private long bytes;
 
   private record Entry(RefusedRequest last, Occurrences times) {
     /**
-     * The ACLs note a denial with its resource. The error in the response is then the same refusal.
+     * Returns whether this entry is the ACL denial that caused the given error. The ACL check
+     * records a denial with its resource, so the same error in the response must not be recorded
+     * again.
      */
     boolean explains(RefusedRequest other) {
       return last.denial().isPresent() && other.denial().isEmpty() && hasErrorOf(other);
@@ -40,7 +44,10 @@ final class RecentRefusals {
       return last.api() == other.api() && last.error() == other.error();
     }
 
-    /** The texts of a denying ACL belong to the metadata image. */
+    /**
+     * Estimates this entry's heap. The strings of a denying ACL are not counted, because they
+     * belong to the metadata image.
+     */
     long bytes() {
       return REFUSAL_BYTES
           + last.resource().map(each -> HeapShare.bytesOf(each.name())).orElse(0L)
@@ -83,7 +90,7 @@ final class RecentRefusals {
     pauses.put(quota, new Pauses(limit, earlierNanos + pauseNanos, times));
   }
 
-  /** The heap that the refusals take. */
+  /** Returns the estimated heap bytes of the recorded errors. */
   long bytes() {
     return bytes;
   }

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A few sums over the current and the previous window of time. The windows move when a value comes,
- * so an idle client costs nothing. For one thread at a time.
+ * Keeps a few sums over the current and the previous time window, for computing recent rates. The
+ * windows advance only when a value is added, so an idle client costs nothing. Not thread-safe.
  */
 final class RecentSums {
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -13,7 +13,7 @@ final class RecentSums {
 
   private final int count;
 
-  /** The sums of the current window, then those of the previous one. */
+  /** The sums of the current time window, followed by those of the previous window. */
   private final long[] sums;
 
   private long currentNanos;
@@ -46,12 +46,18 @@ final class RecentSums {
     }
   }
 
-  /** The sum in the last windows that had values, however long ago that was. */
+  /**
+   * Returns one sum over the last two time windows in which values were added, however long ago
+   * that was.
+   */
   long sum(int index) {
     return sums[index] + sums[count + index];
   }
 
-  /** The rate up to now. */
+  /**
+   * Returns the recent rate per second of the sum with the given index, or 0 if nothing was added
+   * for two time windows.
+   */
   double perSecond(long nowNanos, int index) {
     long ageNanos = nowNanos - currentNanos;
     if (ageNanos >= 2 * WINDOW_NANOS) {

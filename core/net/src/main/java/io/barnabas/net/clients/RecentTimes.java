@@ -2,7 +2,10 @@ package io.barnabas.net.clients;
 
 import io.barnabas.reports.clients.RequestTimes;
 
-/** Where the time of one client's Produce or Fetch requests goes. For one thread at a time. */
+/**
+ * Breaks down the recent latency of one client's Produce or Fetch requests into handling, waiting,
+ * sending and throttling. Not thread-safe.
+ */
 final class RecentTimes {
   private static final double MILLISECOND_NANOS = 1e6;
 
@@ -37,8 +40,9 @@ final class RecentTimes {
   }
 
   /**
-   * Divides the wait of all writes as that of the sampled ones. A write that waits for no follower
-   * is not sampled.
+   * Reports the average times of Produce requests. Their waiting time is split between disk and
+   * replication in the same ratio as in the sampled writes. Writes that wait for no follower are
+   * not sampled.
    */
   RequestTimes ofWrites(ClockReading now) {
     long sampled = sums.sum(SAMPLED_DISK) + sums.sum(SAMPLED_REPLICAS);

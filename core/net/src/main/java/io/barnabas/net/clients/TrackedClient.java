@@ -18,11 +18,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row of the {@link ClientTable}. The client's connections hold it, so a request needs no
- * lookup in the table. Thread-safe: its lock is held only for a few assignments, and for a report.
+ * One row of the {@link ClientTable}: the recent activity of one client. The client's connections
+ * keep a reference to it, so a request needs no lookup in the table. Thread-safe: its lock is held
+ * only for a few assignments or to build a report.
  */
 public final class TrackedClient implements ClientActivity {
-  /** The row without its texts, topics and refusals. */
+  /** The estimated heap of a row without its strings, topics and refusals. */
   private static final int FIXED_BYTES = 1_600;
 
   private static final int REQUESTS = 0;
@@ -33,7 +34,10 @@ public final class TrackedClient implements ClientActivity {
   private final long firstSeenNanos;
   private final long keyBytes;
 
-  /** Hears of each change of {@link #bytes}, without the lock. */
+  /**
+   * Notifies the table by how many bytes this row has grown or shrunk. It is called without the
+   * row's lock.
+   */
   private final LongConsumer resized;
 
   private volatile long lastRequestNanos;
@@ -53,21 +57,20 @@ public final class TrackedClient implements ClientActivity {
   private InetSocketAddress localAddress;
   private int connections;
 
-  /** The size that the table has heard of. */
+  /** The row's heap size as last reported to the table. */
   private long bytes;
 
   /**
-   * What eviction needs to know of a row.
-   *
-   * @param hasArrived whether the client did more than to bootstrap
+   * A snapshot of the facts about a row by which the table chooses rows to evict.
+   * @param hasArrived whether the client has sent more than bootstrap requests
    */
   record Usage(
       TrackedClient client, long bytes, boolean isOpen, boolean hasArrived, long lastNanos) {}
 
   /**
-   * Has no connection yet.
-   *
-   * @param topicBytes the limit for the produced topics, and that for the fetched ones
+   * Creates a row with no connections.
+   * @param topicBytes the heap limit for the list of produced topics, and separately for the
+   * fetched topics
    */
   TrackedClient(
       ClientKey key, Client client, long nowNanos, long topicBytes, LongConsumer resized) {
@@ -95,7 +98,7 @@ public final class TrackedClient implements ClientActivity {
     long moreBytes = nowBytes - bytes;
     bytes = nowBytes;
     if (isEvicted) {
-      // Connections may still refer to this row.
+      // Open connections may keep an evicted row alive, so its contents are freed explicitly.
       produced.clear();
       fetched.clear();
       refusals.clear();
@@ -135,7 +138,8 @@ public final class TrackedClient implements ClientActivity {
     if (!hasArrived) {
       switch (api) {
         case METADATA -> hasAskedForMetadata = true;
-        // Clients send these to any broker, also to their bootstrap server.
+        // Clients send these requests to any broker, including their bootstrap server, so they do
+        // not show that bootstrapping has succeeded.
         case API_VERSIONS,
             SASL_HANDSHAKE,
             SASL_AUTHENTICATE,
@@ -158,7 +162,10 @@ public final class TrackedClient implements ClientActivity {
     }
   }
 
-  /** Counts a Produce or a consumer's Fetch, with the parts of its time. */
+  /**
+   * Counts a Produce request or a consumer's Fetch, and records how long it was handled, waited,
+   * took to send and was throttled.
+   */
   public void responded(
       ApiKeys api, long localNanos, long waitNanos, long sendNanos, long throttleNanos) {
     lock.lock();
@@ -226,7 +233,10 @@ public final class TrackedClient implements ClientActivity {
     }
   }
 
-  /** Two connections may both find that a sample is due, and take two. */
+  /**
+   * Returns true if no write of this client is being timed, so that the caller must time its own.
+   * The check is not atomic, so two connections may both take a sample.
+   */
   @Override
   public boolean claimSample() {
     if (isSampling) {

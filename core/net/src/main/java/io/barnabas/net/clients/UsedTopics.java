@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics that one client produces to, or those that it fetches from. When they reach their
- * limit in bytes, unused topics make way for new ones. For one thread at a time.
+ * The topics that one client produces to, or those that it fetches from, with their traffic. When
+ * the size limit is reached, topics unused for a minute are evicted for new ones. Not thread-safe.
  */
 final class UsedTopics {
   private static final int TOPIC_BYTES = 220;
@@ -31,7 +31,7 @@ final class UsedTopics {
   private boolean isIncomplete;
   private long prunedNanos;
 
-  /** Its arrays are indexed by partition. */
+  /** One client's recent use of one topic. The arrays are indexed by partition. */
   private static final class Topic {
     private final RecentSums traffic;
     private long lastNanos;
@@ -119,12 +119,12 @@ final class UsedTopics {
     return TOPIC_BYTES + HeapShare.bytesOf(name) + (long) PARTITION_BYTES * partitions;
   }
 
-  /** The heap that the topics take. */
+  /** Returns the estimated heap bytes of the recorded topics. */
   long bytes() {
     return bytes;
   }
 
-  /** Whether a topic or a partition found no place. */
+  /** Returns whether a topic or partition was ever left out because of the size limit. */
   boolean isIncomplete() {
     return isIncomplete;
   }
@@ -134,7 +134,7 @@ final class UsedTopics {
     bytes = 0;
   }
 
-  /** The topics by name. */
+  /** Returns the client's traffic for each topic, sorted by topic name. */
   List<TopicTraffic> report(ClockReading now, boolean withPartitions) {
     List<TopicTraffic> all = new ArrayList<>();
     topics.forEach((name, topic) ->

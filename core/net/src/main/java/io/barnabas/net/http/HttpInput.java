@@ -7,7 +7,10 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The bytes that one client sends, as lines and blocks. For the thread of the current request. */
+/**
+ * Reads the bytes of one HTTP connection as lines and blocks, through a buffer. Only the thread
+ * that handles the current request may use it.
+ */
 final class HttpInput {
   private static final int BUFFER_BYTES = 4096;
 
@@ -38,7 +41,10 @@ final class HttpInput {
     return Optional.empty();
   }
 
-  /** Copies exactly this many bytes. */
+  /**
+   * Copies exactly this many bytes from the connection to the target, and blocks until they have
+   * arrived.
+   */
   void copy(int bytes, OutputStream target) throws IOException {
     for (int left = bytes; left > 0; ) {
       fill();

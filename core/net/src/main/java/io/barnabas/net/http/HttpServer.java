@@ -13,17 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves each connection on a virtual thread. The JDK's own server would be less code. But at its
- * limit it refuses new connections, such as a health check's, and its limits are properties of the
- * whole JVM. It also opens its sockets itself, so no simulation could show that a node responds
- * without a quorum or with a hung disk. Thread-safe.
+ * An HTTP/1.1 server that serves each connection on a virtual thread. Thread-safe.
+ * <p>The JDK's own server would be less code. But at its limit it refuses new connections, such as
+ * a health check's, and its limits are properties of the whole JVM. It also opens its sockets
+ * itself, so no simulation could show that a node responds without a quorum or with a hung disk.
  */
 public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
   static final int MAX_CONNECTIONS = 128;
 
-  /** The time limit for the wait for a request, and then for its response. */
+  /**
+   * The time within which a request's head must arrive. The same time applies again to the
+   * response; after either the connection is closed.
+   */
   static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** The pause after a failed accept: the cause, such as too many open files, will not end soon. */
@@ -37,16 +40,21 @@ public final class HttpServer implements AutoCloseable {
 
   @FunctionalInterface
   public interface Pages {
-    /** Gives the reply once. */
+    /** Handles one HTTP request and sends exactly one response through the reply. */
     void respond(Request request, Reply reply) throws IOException;
   }
 
-  /** Begins to accept connections. */
+  /**
+   * Starts a server that accepts connections on the listener, with the default connection limit.
+   */
   public HttpServer(World world, Listener listener, Pages pages) {
     this(world, listener, pages, MAX_CONNECTIONS);
   }
 
-  /** The same with another limit of connections. */
+  /**
+   * Starts a server that accepts connections on the listener and keeps at most the given number
+   * open.
+   */
   public HttpServer(World world, Listener listener, Pages pages, int maxConnections) {
     this.world = world;
     this.listener = listener;
@@ -91,7 +99,10 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
-  /** Returns whether the connection takes another request. */
+  /**
+   * Reads and responds to one HTTP request. Returns whether the connection stays open for another
+   * request.
+   */
   private boolean serveOne(Slot slot, HttpInput input) throws IOException {
     slot.renew(LIMIT_NANOS);
     Request request = new Request(RequestHead.read(input), slot.connection(), input);

@@ -17,19 +17,19 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's connections. A new one is always accepted: it replaces the least recently used
- * connection of the address that has the most. So neither idle nor slow clients keep a health check
- * out. Thread-safe.
+ * Tracks the HTTP server's open connections. A new connection is always accepted: at the limit it
+ * replaces the least recently used connection of the address that has the most. So neither idle nor
+ * slow clients can keep a health check out. Thread-safe.
  */
 final class OpenConnections {
   private final Clock clock;
   private final int maxConnections;
   private final Mutex lock = new Mutex();
 
-  /** Oldest first. */
+  /** The open connections, the least recently used first. */
   private final SequencedSet<Slot> open = new LinkedHashSet<>();
 
-  /** One connection with its time limit. */
+  /** One open HTTP connection, with the timer that closes it at its deadline. */
   final class Slot {
     private final Connection connection;
     private final InetAddress peer;
@@ -70,7 +70,10 @@ final class OpenConnections {
       return since.isPresent() ? clock.nanoTime() - since.getAsLong() : 0;
     }
 
-    /** Makes this the newest connection, which is closed after this time. */
+    /**
+     * Sets the connection to be closed after the given time from now, and marks it as the most
+     * recently used.
+     */
     void renew(long limitNanos) {
       cancelLimit();
       limit = clock.schedule(limitNanos, connection::close);
@@ -84,7 +87,10 @@ final class OpenConnections {
       }
     }
 
-    /** A connection whose request waits for a {@link Workers worker} or has one is not replaced. */
+    /**
+     * Protects the connection from being replaced by a new one, or ends that protection. It is
+     * protected while its request waits for or runs on a {@link Workers worker}.
+     */
     void setAtWork(boolean isAtWork) {
       this.isAtWork = isAtWork;
     }

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The response to one request. It is sent once, whole or in parts. For one thread at a time. */
+/**
+ * The response to one HTTP request. It is sent once, either whole or in chunks. Not thread-safe.
+ */
 public final class Reply {
   public static final int OK = 200;
   public static final int NOT_MODIFIED = 304;
@@ -37,10 +39,12 @@ public final class Reply {
     this.request = request;
   }
 
-  /** Takes the parts of a page in their order. */
+  /** Receives the pieces of a streamed response body, in order. */
   @FunctionalInterface
   public interface Target {
-    /** Sends the remaining bytes. Waits while the client does not read. */
+    /**
+     * Sends the buffer's remaining bytes to the HTTP client. Blocks while the client does not read.
+     */
     void write(ByteBuffer part) throws IOException;
   }
 
@@ -54,7 +58,7 @@ public final class Reply {
     headers.add(name + ": " + value);
   }
 
-  /** Lets the client send further requests. Otherwise the response ends the connection. */
+  /** Keeps the connection open for further requests. By default it is closed after the response. */
   public void keepAlive() {
     keepsAlive = true;
   }
@@ -64,7 +68,10 @@ public final class Reply {
     slot.renew(nanos);
   }
 
-  /** Waits for work that has a time limit. Meanwhile no new connection replaces this one. */
+  /**
+   * Runs work that has its own time limit, and returns its result. Meanwhile this connection is not
+   * closed to make room for a new one.
+   */
   public <T> T whileAtWork(Supplier<T> work) {
     slot.setAtWork(true);
     try {
@@ -74,7 +81,9 @@ public final class Reply {
     }
   }
 
-  /** Whether it is too late for another response. */
+  /**
+   * Returns whether sending the response has begun, so that it is too late to send a different one.
+   */
   public boolean hasBegun() {
     return hasBegun;
   }
@@ -124,7 +133,7 @@ public final class Reply {
     }
   }
 
-  /** Whether the connection takes another request. */
+  /** Returns whether the response is complete and the connection stays open for another request. */
   boolean leavesOpen() {
     return isComplete && keepsAlive;
   }

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** One request, whose body is read only if a page asks for it. For one thread at a time. */
+/** One HTTP request. Its body is read only if the handler asks for it. Not thread-safe. */
 public final class Request {
   private static final int MAX_CHUNK_LINE_BYTES = 128;
   private static final int MAX_DISCARDED_BYTES = 8 << 20;
@@ -39,30 +39,36 @@ public final class Request {
     return head;
   }
 
-  /** The other end of the connection, which may be a proxy. */
+  /** Returns the IP address of the connection's other end, which may be a proxy. */
   public InetAddress peer() {
     return connection.remoteAddress().getAddress();
   }
 
-  /** The same with its port, which tells a connection from others. */
+  /**
+   * Returns the IP address and port of the connection's other end. The port distinguishes
+   * connections from the same host.
+   */
   public InetSocketAddress remoteAddress() {
     return connection.remoteAddress();
   }
 
-  /** The name in the client's certificate; anonymous if it has shown none. */
+  /**
+   * Returns the principal from the client's TLS certificate, or the anonymous principal if the
+   * client presented none.
+   */
   public KafkaPrincipal principal() throws IOException {
     return connection instanceof TlsConnection tls ? tls.principal() : KafkaPrincipal.ANONYMOUS;
   }
 
-  /** This end of the connection. */
+  /** Returns this server's IP address on the request's connection. */
   public InetAddress localAddress() {
     return connection.localAddress().getAddress();
   }
 
   /**
-   * Reads the body, once. It is empty if the request has none.
-   *
-   * @throws BadBodyException as soon as the body is known to exceed the limit, or is malformed
+   * Reads and returns the request's body, which is empty if there is none. Call it only once.
+   * @throws BadBodyException as soon as the body is known to exceed the limit, or if it is
+   * malformed
    */
   public byte[] body(int maxBytes) throws IOException {
     if (early.length > 0) {
@@ -74,7 +80,10 @@ public final class Request {
     return body.toByteArray();
   }
 
-  /** Reads the body now if it is known to be this short, so that {@link #body} need not wait. */
+  /**
+   * Reads the body in advance if its Content-Length is within the limit, so that a later call of
+   * {@link #body} does not block.
+   */
   public void readShortBody(int maxBytes) throws IOException {
     if (coding().isEmpty()
         && LENGTH.matcher(length()).matches()
@@ -83,7 +92,12 @@ public final class Request {
     }
   }
 
-  /** Like {@link #body}, for a target that sees the bytes as they arrive. */
+  /**
+   * Streams the request's body to the target as it arrives. Does nothing if there is no body or it
+   * was already read.
+   * @throws BadBodyException as soon as the body is known to exceed the limit, or if it is
+   * malformed
+   */
   public void copyBody(int maxBytes, OutputStream target) throws IOException {
     if (isRead) {
       return;
@@ -107,7 +121,10 @@ public final class Request {
     isRead = true;
   }
 
-  /** Takes no trailers. */
+  /**
+   * Copies a body in chunked transfer encoding to the target. A body with trailers is rejected as
+   * malformed.
+   */
   private void copyChunks(int maxBytes, OutputStream target) throws IOException {
     int leftBytes = maxBytes;
     int bytes;
@@ -144,7 +161,10 @@ public final class Request {
         && !head.mentions("connection", "close");
   }
 
-  /** A connection that closes with unread bytes is reset, and the client may lose the response. */
+  /**
+   * Reads and discards an unread body before the connection is closed. Closing with unread bytes
+   * would reset the connection, and the client could lose the response.
+   */
   void discardBody() throws IOException {
     if (!hasBegunBody && !waitsForConsent()) {
       copyBody(MAX_DISCARDED_BYTES, OutputStream.nullOutputStream());

@@ -32,11 +32,17 @@ public record RequestHead(
   private static final Pattern NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
   private static final RequestHead MALFORMED = new RequestHead("", "", "", false, Map.of(), true);
 
-  /** Names without a dot, addresses, and domains that cannot be registered. */
+  /**
+   * Matches host names that nobody can register in public DNS: names without a dot, IP addresses,
+   * and reserved domains such as .internal.
+   */
   private static final Pattern NOT_PUBLIC =
       Pattern.compile("[^.]*|[0-9.]+|\\[.*]|.*\\.(localhost|localdomain|internal)");
 
-  /** Reads to the end of the head. */
+  /**
+   * Reads and parses the request line and the headers. Returns a head that is marked as malformed
+   * if they are too long or not HTTP.
+   */
   static RequestHead read(HttpInput input) throws IOException {
     List<String> lines = new ArrayList<>();
     int leftBytes = MAX_BYTES;
@@ -82,12 +88,17 @@ public record RequestHead(
         hasStrayLines);
   }
 
-  /** The value of a header, by its name in lower case. */
+  /**
+   * Returns the value of the header with this lower-case name, or empty if the request lacks it.
+   */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
   }
 
-  /** Whether a header contains this text in lower case, whatever its own case. */
+  /**
+   * Returns whether the named header's value contains the given lower-case text, ignoring the
+   * value's case.
+   */
   public boolean mentions(String name, String text) {
     return header(name).filter(value -> value.toLowerCase(Locale.ROOT).contains(text)).isPresent();
   }
@@ -100,7 +111,10 @@ public record RequestHead(
         .toLowerCase(Locale.ROOT);
   }
 
-  /** Whether a web page may have chosen the host's name, as it must for DNS rebinding. */
+  /**
+   * Returns whether the Host header has a name that could be registered in public DNS. A DNS
+   * rebinding attack needs such a name.
+   */
   public boolean hasPublicHostName() {
     return !NOT_PUBLIC.matcher(hostName()).matches();
   }
@@ -109,17 +123,17 @@ public record RequestHead(
     return !method.isEmpty();
   }
 
-  /** Whether the client wants to read a page or its head. */
+  /** Returns whether the request's method is GET or HEAD. */
   public boolean isReading() {
     return method.equals("GET") || isHeadOnly();
   }
 
-  /** Whether the client wants the head of the response without its body. */
+  /** Returns whether this is a HEAD request, whose response has no body. */
   boolean isHeadOnly() {
     return method.equals("HEAD");
   }
 
-  /** Leaves the headers out, because they hold passwords. */
+  /** Returns the method and path. The headers are left out, because they may contain passwords. */
   @Override
   public String toString() {
     return method + " " + path;

@@ -28,11 +28,11 @@ public final class Workers {
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long STALL_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** What becomes of a running request whose client has stopped to send or to read. */
+  /** The policy for a running request whose client has stopped sending or reading. */
   public enum Stalled {
-    /** It loses its connection as soon as another request needs its worker. */
+    /** A stalled request's connection is closed as soon as another request needs its worker. */
     GIVES_WAY,
-    /** Only its own time limit ends it. */
+    /** A stalled request keeps its worker until its own time limit expires. */
     STAYS
   }
 
@@ -51,7 +51,7 @@ public final class Workers {
   private final Monitor monitor;
   private final List<Place> running = new ArrayList<>();
 
-  /** Oldest first. */
+  /** The requests that wait for a worker, the oldest first. */
   private final List<Place> waiting = new ArrayList<>();
 
   public Workers(World world, String name, int maxRunning, int maxWaiting, Stalled stalled) {
@@ -64,9 +64,10 @@ public final class Workers {
   }
 
   /**
-   * Runs a request's task, and waits for its end. Passes on what the task throws.
-   *
-   * @return false if the task has not run, because too many others do
+   * Waits for a free worker, runs the task on it, and blocks until the task ends. Rethrows the
+   * task's exception.
+   * @return false if the task did not run, because the queue was full or no worker became free in
+   * time
    */
   public boolean run(String owner, Reply reply, Task task) throws IOException {
     Place place = new Place(owner, reply.slot());
@@ -126,7 +127,10 @@ public final class Workers {
     return places.stream().filter(each -> each.owner().equals(ofOwner.owner())).count();
   }
 
-  /** The closed connection ends the stalled task, which then frees its worker. */
+  /**
+   * Closes the connection of one stalled request whose worker the waiting request could use. The
+   * stalled task then fails and frees its worker.
+   */
   private void endStalledFor(Place waiter) {
     running.stream()
         .filter(each -> isWithinShare(waiter) || each.owner().equals(waiter.owner()))

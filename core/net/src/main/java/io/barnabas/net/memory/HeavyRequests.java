@@ -12,21 +12,20 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Bounds the heap that long requests take while they are parsed and handled. The requests under way
- * have together at most as many bytes as {@link RequestBytes} allows values in one request, so they
- * cannot make more objects than one request could. A longer request runs alone.
- *
- * <p>Requests that may wait for a disk have a bound of their own. So a hung disk cannot hold up the
+ * Bounds the heap that large requests use while they are parsed and handled. The requests in
+ * progress together have at most as many bytes as {@link RequestBytes} allows values in one
+ * request, so they cannot create more objects than one request could. A larger request runs alone.
+ * <p>Requests that may wait for a disk have a separate bound. So a hung disk cannot block the
  * cluster's own requests, such as those by which other brokers take over its partitions. The
  * requests of unauthenticated clients have a third bound, for the same reason. Thread-safe.
  */
 public final class HeavyRequests {
-  /** Shorter requests take little heap and are not counted. */
+  /** Requests up to this size use little heap, so they bypass the bound on large requests. */
   private static final int LIGHT_BYTES = 64 * 1024;
 
   /**
-   * The APIs that read partitions, and OffsetFetch, which may wait for other nodes. Produce is not
-   * one: its records stay in the receive buffer.
+   * The APIs whose handlers may block: those that read partitions, and OffsetFetch, which may wait
+   * for other nodes. Produce is not included, because its records stay in the receive buffer.
    */
   private static final Set<Short> MAY_WAIT_FOR_DISKS =
       Set.of(
@@ -39,7 +38,10 @@ public final class HeavyRequests {
           ApiKeys.WRITE_TXN_MARKERS.id,
           ApiKeys.DESCRIBE_LOG_DIRS.id);
 
-  /** The APIs that a client may use before it has authenticated. Refusals take a while. */
+  /**
+   * The APIs that a client may use before it has authenticated. They have their own bound, because
+   * failed authentications are delayed.
+   */
   private static final Set<Short> OF_UNAUTHENTICATED =
       Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
@@ -57,10 +59,10 @@ public final class HeavyRequests {
   }
 
   /**
-   * One request's part of the bound, until it is closed.
-   *
-   * @param maxHeapBytes what the parser may allocate for it
-   * @param unparsed notes a refusal if the request got less than the declared limit
+   * One request's reservation of heap. Closing it releases the reservation.
+   * @param maxHeapBytes the heap that the parser may allocate for the request
+   * @param unparsed to be run if parsing fails; counts a refusal if the request got less heap than
+   * the declared limit
    */
   public record Share(long waitedNanos, long maxHeapBytes, Runnable unparsed, Runnable leave)
       implements AutoCloseable {
@@ -71,8 +73,8 @@ public final class HeavyRequests {
   }
 
   /**
-   * Waits until there is space for a request.
-   *
+   * Reserves heap for parsing and handling a request, and blocks until there is enough. Small
+   * requests and Produce requests need no reservation.
    * @param frame the request, from its position to its limit
    */
   public Share take(ByteBuffer frame) {
@@ -91,8 +93,8 @@ public final class HeavyRequests {
   }
 
   /**
-   * A bound whose requests enter in the order of their arrival. The counter {@code queued-requests}
-   * has those that wait in all lanes.
+   * The heap bound for one class of large requests, which are admitted in the order of their
+   * arrival. The counter {@code queued-requests} shows the waiting requests of all lanes.
    */
   private static final class Lane {
     private final Clock clock;
@@ -138,7 +140,10 @@ public final class HeavyRequests {
       }
     }
 
-    /** A request that is alone gets what there is, which is at least the reserved part. */
+    /**
+     * Returns whether a request can be admitted now. A request is always admitted if no other is in
+     * progress; it gets the available heap, which is at least the reserved part.
+     */
     private boolean hasRoom(int bytes, long wantedBytes) {
       return bytesAtWork == 0
           || (bytesAtWork + bytes <= RequestBytes.MAX_READS && wantedBytes <= heap.freeBytes());

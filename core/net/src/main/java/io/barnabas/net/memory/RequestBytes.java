@@ -7,20 +7,19 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.Readable;
 
 /**
- * A request's bytes for the generated parsers. The byte buffers and records in a parsed message are
- * slices of the receive buffer.
- *
- * <p>Bounds the memory that a request makes the parsers allocate: each object takes at least one
- * read, and the number of reads is limited. So are the bytes of its texts and arrays, by a share of
- * the heap. With a heap of 1 GiB, a fetch of 250,000 partitions still passes. Every fault throws a
- * {@code RuntimeException}. Invalid UTF-8 is a fault, because a response could not repeat such a
- * name.
+ * Supplies a request's bytes to Kafka's generated parsers. The byte buffers and records in a parsed
+ * message are slices of the receive buffer.
+ * <p>Bounds the memory that a request can make the parsers allocate: each object needs at least one
+ * read, and the number of reads is limited. The bytes of strings and arrays are limited too, by a
+ * share of the heap. With a heap of 1 GiB, a fetch of 250,000 partitions still passes. Any invalid
+ * input throws a {@code RuntimeException}. That includes invalid UTF-8, because a response could
+ * not repeat such a name.
  */
 public final class RequestBytes implements Readable {
-  /** The most heap for one request. */
+  /** The maximum heap that parsing one request may allocate. */
   public static final long MAX_HEAP_BYTES = NetworkDeclarations.REQUESTS.bytes();
 
-  /** The most heap for the objects that one read leads to. */
+  /** An upper estimate of the heap that the parser allocates for each value that it reads. */
   static final int READ_BYTES = 40;
 
   public static final int MAX_READS = readsWithin(MAX_HEAP_BYTES);
@@ -41,7 +40,10 @@ public final class RequestBytes implements Readable {
     this(bytes, MAX_HEAP_BYTES);
   }
 
-  /** The same with a lower limit. */
+  /**
+   * Reads from the buffer's position to its limit, and fails if parsing would allocate more than
+   * the given heap.
+   */
   public RequestBytes(ByteBuffer bytes, long maxHeapBytes) {
     this.bytes = bytes;
     this.maxHeapBytes = maxHeapBytes;
@@ -59,7 +61,7 @@ public final class RequestBytes implements Readable {
     }
   }
 
-  /** An upper estimate of the heap for all that was parsed. */
+  /** Returns an upper estimate of the heap used by everything that was parsed so far. */
   public long heapBytes() {
     return (long) (maxReads - readsLeft) * READ_BYTES + copiedBytes;
   }
@@ -124,7 +126,7 @@ public final class RequestBytes implements Readable {
   @Override
   public String readString(int length) {
     byte[] utf8 = readArray(length);
-    // A character may take two bytes.
+    // The length is counted a second time, because a String may need two bytes for each character.
     countCopy(length);
     String text = new String(utf8, StandardCharsets.UTF_8);
     // Decoding replaces invalid bytes by U+FFFD. Searching for that is quick, and valid text rarely
@@ -182,7 +184,10 @@ public final class RequestBytes implements Readable {
     throw new IllegalArgumentException("a number that does not end");
   }
 
-  /** The parsers refuse arrays with more elements than this. */
+  /**
+   * Returns the remaining bytes, but at most the number of values that may still be read. Kafka's
+   * parsers reject arrays with more elements than this.
+   */
   @Override
   public int remaining() {
     return Math.min(bytes.remaining(), readsLeft);

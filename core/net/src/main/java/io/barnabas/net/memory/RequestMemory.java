@@ -12,26 +12,27 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory of all requests that are being received. A request that finds no space waits;
- * the first to wait is the first served.
- *
+ * Bounds the off-heap memory of all requests that are being received. A request that finds no space
+ * waits, first come, first served.
  * <p>Requests of about the same length share one part of the memory, a lane, so large or stuck
- * requests do not stop small ones. While more than half of its lane is free, a request gets a
+ * requests do not block small ones. While more than half of its lane is free, a request gets a
  * buffer for its whole length at once (at most {@link #LARGE_BYTES} at first). Otherwise it gets
  * the next larger buffer whenever its present one is full. So a client that announces a large
- * request and sends few bytes cannot hold up the others.
- *
- * <p>There is no deadlock. A buffer that is not the largest of its lane is only given if one buffer
- * of each larger size and the full allowance for resident buffers would still fit. So at least one
- * of the growing requests can always go on. A request that holds memory of one lane waits only for
- * that lane or a lane of longer requests. Resident buffers (see {@link #keep}) take at most a
- * quarter of a lane. The smallest buffers are not counted; each connection has at most one.
- *
+ * request and sends few bytes cannot block other clients.
+ * <p>There is no deadlock. A buffer that is not the largest of its lane is only granted if one
+ * buffer of each larger size and the full allowance for resident buffers would still fit. So at
+ * least one of the growing requests can always continue. A request that holds memory of one lane
+ * waits only for that lane or a lane of longer requests. Resident buffers, which a connection keeps
+ * between requests, use at most a quarter of a lane. The smallest buffers are not counted; each
+ * connection has at most one.
  * <p>Unauthenticated clients get at most another quarter of a lane: its {@link
  * UnauthenticatedShare}.
  */
 public final class RequestMemory {
-  /** Each connection may have one buffer of this size, which is not counted. */
+  /**
+   * The size of the smallest receive buffer. Each connection may have one, which does not count
+   * against the memory limit.
+   */
   public static final int SMALL_BYTES = 4 * 1024;
 
   /** A producer's largest request by default (1 MiB), with space for its header and metadata. */
@@ -44,7 +45,10 @@ public final class RequestMemory {
   private volatile int waiting;
 
   static final class Lane {
-    /** The buffer sizes through which a request grows. The last is the largest that it may take. */
+    /**
+     * The buffer sizes in bytes through which a request of this lane grows. The last is the lane's
+     * largest buffer.
+     */
     final int[] steps;
 
     private final long limitBytes;
@@ -62,7 +66,7 @@ public final class RequestMemory {
       Arrays.setAll(waiters, i -> new ArrayDeque<>(1));
     }
 
-    /** The index of the buffer size. A size between the last two counts as the last. */
+    /** Returns the index of the lane's smallest buffer size that is at least the given capacity. */
     private int stepOf(int capacity) {
       int step = 0;
       while (steps[step] < capacity) {
@@ -82,7 +86,10 @@ public final class RequestMemory {
       return needed <= limitBytes;
     }
 
-    /** How many of the longest requests fit into a quarter of the lane; at least one. */
+    /**
+     * Returns how many unauthenticated requests may use this lane at once: as many of its largest
+     * buffers as fit into a quarter of it, and at least one.
+     */
     private long unauthenticatedPlaces() {
       return Math.max(1, limitBytes / 4 / steps[steps.length - 1]);
     }
@@ -118,8 +125,8 @@ public final class RequestMemory {
   }
 
   /**
-   * Takes a small slab, which is not counted.
-   *
+   * Returns a buffer of the smallest size without waiting. It does not count against the memory
+   * limit.
    * @throws NoMemoryException if the JVM cannot allocate it
    */
   public Slab takeSmall() throws NoMemoryException {
@@ -127,15 +134,14 @@ public final class RequestMemory {
   }
 
   /**
-   * Takes a slab of more than {@link #SMALL_BYTES} and waits until there is space for it. The slab
-   * holds the whole request, or at least more than the request has filled so far.
-   *
-   * @param filled the bytes of the request that the caller holds, in a slab that it gives back
-   *     next. The caller passes the same {@code total} for all borrowed slabs of one request.
-   * @param total the length of the request
-   * @param givenUp whether the caller no longer needs the slab; see {@link #wakeWaiters}
-   * @throws ClosedChannelException if the caller has given up
-   * @throws NoMemoryException if the JVM cannot allocate the slab
+   * Returns a larger buffer for a request that is being received, and blocks until the memory limit
+   * allows it. The buffer holds the whole request, or at least more than has arrived so far.
+   * @param filled the bytes of the request that the caller already holds, in a buffer that it
+   * releases next
+   * @param total the length of the request; must be the same in all calls for one request
+   * @param givenUp whether the caller no longer needs the buffer; see {@link #wakeWaiters}
+   * @throws ClosedChannelException if the caller no longer needs the buffer
+   * @throws NoMemoryException if the JVM cannot allocate the buffer
    */
   public Slab take(int filled, int total, BooleanSupplier givenUp)
       throws ClosedChannelException, NoMemoryException {
@@ -157,7 +163,10 @@ public final class RequestMemory {
     return takeReserved(lane, capacity, false);
   }
 
-  /** An unauthenticated client's request of this length needs a place in this share first. */
+  /**
+   * Returns the share in which an unauthenticated client's request of this length must get a permit
+   * before it may take a larger buffer.
+   */
   public UnauthenticatedShare unauthenticatedShare(int total) {
     return unauthenticatedShares.get(indexOfLane(SlabPool.capacityFor(total)));
   }
@@ -197,7 +206,7 @@ public final class RequestMemory {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // A ticket is only its identity.
+  @SuppressWarnings("ReferenceEquality") // Tickets are compared by identity.
   private void awaitTurn(Lane lane, int step, int capacity, BooleanSupplier givenUp)
       throws ClosedChannelException {
     Object ticket = new Object();
@@ -223,7 +232,10 @@ public final class RequestMemory {
     waiting = now;
   }
 
-  /** Takes back a slab. The caller must not use it any more. */
+  /**
+   * Returns a buffer to the pool and wakes the requests that wait for memory. The caller must not
+   * use the buffer any more.
+   */
   public void give(Slab slab) {
     Lane lane = slab.lane();
     boolean resident = slab.isResident();
@@ -272,8 +284,9 @@ public final class RequestMemory {
   }
 
   /**
-   * Takes a resident slab of more than {@link #SMALL_BYTES} and at most {@link #LARGE_BYTES}; null
-   * if there is no room for it.
+   * Returns a resident buffer, which a connection may keep between requests, or null at once if the
+   * memory limit does not allow it. The size must be above {@link #SMALL_BYTES} and at most {@link
+   * #LARGE_BYTES}.
    */
   public @Nullable Slab takeToKeep(int bytes) throws NoMemoryException {
     int capacity = SlabPool.capacityFor(bytes);
@@ -295,17 +308,22 @@ public final class RequestMemory {
     return waiting == 0 && lane.residentBytes + capacity <= lane.maxResidentBytes;
   }
 
-  /** Whether a request waits for memory. */
+  /** Returns whether any request is currently waiting for a receive buffer. */
   public boolean isScarce() {
     return waiting > 0;
   }
 
-  /** Whether a request waits for a place in an unauthenticated clients' share. */
+  /**
+   * Returns whether any unauthenticated client's request is currently waiting for a permit to use a
+   * larger receive buffer.
+   */
   public boolean isScarceForUnauthenticated() {
     return unauthenticatedShares.stream().anyMatch(UnauthenticatedShare::isScarce);
   }
 
-  /** Wakes the waiting requests, so that each checks whether it has given up. */
+  /**
+   * Wakes the requests that wait for memory, so that each checks whether its connection has ended.
+   */
   public void wakeWaiters() {
     if (waiting == 0) {
       return;

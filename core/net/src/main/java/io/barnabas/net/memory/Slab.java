@@ -13,7 +13,8 @@ public final class Slab {
   private final ByteBuffer bytes;
 
   /**
-   * The lane of {@link RequestMemory} that counts this slab, if any. The slab's holder guards it.
+   * The lane of {@link RequestMemory} whose limit this buffer counts against, or null if none. Only
+   * the buffer's current holder accesses it.
    */
   private RequestMemory.@Nullable Lane lane;
 
@@ -41,7 +42,10 @@ public final class Slab {
     return bytes.capacity();
   }
 
-  /** Notes which lane counts the slab from now on; null if none does. */
+  /**
+   * Records which lane's memory limit this buffer counts against (null for none), and whether its
+   * connection may keep it between requests.
+   */
   void chargeTo(RequestMemory.@Nullable Lane counting, boolean asResident) {
     lane = counting;
     resident = asResident;

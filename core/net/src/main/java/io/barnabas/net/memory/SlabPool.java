@@ -10,9 +10,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers outside the heap, in a few sizes. Keeps some unused ones for the next caller. Larger
- * sizes are allocated and freed each time. Does not bound the number in use; {@link RequestMemory}
- * does. Thread-safe.
+ * A pool of off-heap buffers (slabs) in a few sizes. It keeps some unused buffers for reuse; larger
+ * sizes are allocated and freed each time. It does not bound the buffers in use; {@link
+ * RequestMemory} does. Thread-safe.
  */
 public final class SlabPool {
   private static final int[] CAPACITIES = {
@@ -21,7 +21,10 @@ public final class SlabPool {
 
   private static final int GRANULE = 64 * 1024;
 
-  /** Freeing a slab stops all threads briefly, so there are spares for all that run at a time. */
+  /**
+   * The bytes of unused buffers that the pool keeps for each processor. Freeing a buffer briefly
+   * stops all threads, so there are spares for all threads that can run at once.
+   */
   private static final long SPARE_BYTES_PER_PROCESSOR = 2L << 20;
 
   private static final int LEAST_PROCESSORS = 2;
@@ -60,8 +63,7 @@ public final class SlabPool {
   }
 
   /**
-   * Takes a slab of at least this many bytes.
-   *
+   * Returns an off-heap buffer of at least this many bytes, reusing a spare one if possible.
    * @throws NoMemoryException if the JVM cannot allocate more memory outside the heap
    */
   public Slab take(int bytes) throws NoMemoryException {
@@ -103,7 +105,10 @@ public final class SlabPool {
     }
   }
 
-  /** Takes back a slab. The caller must not use it any more. */
+  /**
+   * Returns a buffer to the pool, which keeps it as a spare or frees it. The caller must not use it
+   * any more.
+   */
   public void give(Slab slab) {
     int capacity = slab.capacity();
     int index = indexOf(capacity);
@@ -119,8 +124,9 @@ public final class SlabPool {
   }
 
   /**
-   * Returns the slabs that make way. They are of the size that has the most bytes, so that the
-   * spares of an earlier load cannot keep all others out.
+   * Adds a buffer to the spares, and returns the spares that must be freed to stay within the
+   * limit. They are taken from the size with the most spare bytes, so that leftovers of an earlier
+   * load cannot crowd out other sizes.
    */
   private List<Slab> keep(Slab slab, int index) {
     spare.get(index).addLast(slab);

@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The part of one lane of {@link RequestMemory} that clients may use before authentication. Their
- * requests wait here, and not in the lane's own queue. So they never stand before a request of a
- * client that has authenticated. Thread-safe.
+ * requests wait for a permit of this class instead of in the lane's own queue, so they never queue
+ * ahead of an authenticated client's request. Thread-safe.
  */
 public final class UnauthenticatedShare {
   private final Monitor monitor;
@@ -20,19 +20,19 @@ public final class UnauthenticatedShare {
 
   private volatile boolean isScarce;
 
-  /** A share for so many requests at a time. */
+  /** Creates a share that admits the given number of requests at a time. */
   UnauthenticatedShare(Monitor monitor, long places) {
     this.monitor = monitor;
     freePlaces = places;
   }
 
   /**
-   * Takes a place, and waits until one is free. The first to wait is the first served.
-   *
-   * @param givenUp whether the caller no longer needs the place; see {@link #wakeWaiters}
-   * @throws ClosedChannelException if the caller has given up
+   * Acquires a permit for one unauthenticated request, and blocks until one is free. Waiters are
+   * served in order.
+   * @param givenUp whether the caller no longer needs the permit; see {@link #wakeWaiters}
+   * @throws ClosedChannelException if the caller no longer needs the permit
    */
-  @SuppressWarnings("ReferenceEquality") // A ticket is only its identity.
+  @SuppressWarnings("ReferenceEquality") // Tickets are compared by identity.
   public void enter(BooleanSupplier givenUp) throws ClosedChannelException {
     Object ticket = new Object();
     monitor.lock();
@@ -70,12 +70,15 @@ public final class UnauthenticatedShare {
     }
   }
 
-  /** Whether a request waits for a place. */
+  /** Returns whether any request is currently waiting for a permit. */
   boolean isScarce() {
     return isScarce;
   }
 
-  /** Wakes the waiting requests, so that each checks whether it has given up. */
+  /**
+   * Wakes the requests that wait for a permit, so that each checks whether its connection has
+   * ended.
+   */
   public void wakeWaiters() {
     monitor.runLocked(monitor::signalAll);
   }

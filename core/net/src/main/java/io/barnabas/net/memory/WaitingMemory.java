@@ -10,18 +10,24 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Bounds the heap for long requests and responses that wait, over all connections. Thread-safe.
- *
- * <p>A client decides how long its fetch or its response waits, and the end of its connection frees
- * both. So the connections that have waited longest are closed to make space. A request in the
- * queue of a coordinator or the controller stays there without its connection. So further such
- * requests are refused instead.
+ * Bounds the heap of large requests and responses that are waiting, over all connections.
+ * Thread-safe.
+ * <p>A client decides how long its fetch or its unread response waits, and closing its connection
+ * frees both. So the connections that have waited longest are closed to make space. But a request
+ * in the queue of a coordinator or the controller stays there even without its connection, so
+ * further such requests are refused instead.
  */
 public final class WaitingMemory {
-  /** Less is not counted. The number of calls of a connection bounds it. */
+  /**
+   * A waiting request or response up to this size is not counted. The limit on the calls of a
+   * connection already bounds their total.
+   */
   public static final int LIGHT_BYTES = 8 * 1024;
 
-  /** The same for Produce. Ordinary producers reach it only with some 400 partitions at once. */
+  /**
+   * A waiting Produce request up to this heap size is not counted. Ordinary producers reach it only
+   * with some 400 partitions in one request.
+   */
   public static final int LIGHT_WRITE_BYTES = 64 * 1024;
 
   private final HeapAllowance heap;
@@ -30,7 +36,10 @@ public final class WaitingMemory {
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
-  /** The connections that hold any bytes, the one that has held them longest first. */
+  /**
+   * The heap bytes that each connection holds, if any. The connection that has held bytes longest
+   * comes first.
+   */
   private final Map<Account, Long> held = new LinkedHashMap<>();
 
   private long heldBytes;
@@ -42,9 +51,8 @@ public final class WaitingMemory {
   }
 
   /**
-   * The part of one connection.
-   *
-   * @param evict closes the connection
+   * Opens the account in which one connection counts the heap of its waiting fetches and responses.
+   * @param evict closes the connection when its memory is needed
    */
   public Account open(Runnable evict) {
     return new Account(evict);
@@ -53,14 +61,21 @@ public final class WaitingMemory {
   public final class Account {
     private final Runnable evict;
 
-    /** Under the lock. */
+    /**
+     * Whether the connection has ended or was evicted, so that nothing is counted for it any more.
+     * Guarded by the lock.
+     */
     private boolean closed;
 
     private Account(Runnable evict) {
       this.evict = evict;
     }
 
-    /** Counts more or fewer bytes. Closes other connections, if the sum exceeds the bound. */
+    /**
+     * Adds bytes to this connection's count, or subtracts them if negative. If the total of all
+     * connections then exceeds the bound, closes the other connections that have held memory
+     * longest.
+     */
     public void hold(long moreBytes) {
       List<Account> evicted = new ArrayList<>(0);
       lock.lock();
@@ -91,17 +106,26 @@ public final class WaitingMemory {
       evicted.forEach(account -> account.evict.run());
     }
 
-    /** The requests of all connections that wait for a coordinator, the controller or a node. */
+    /**
+     * Returns the bound, shared by all connections, on requests that wait for a coordinator, the
+     * controller or another node.
+     */
     public Queued requests() {
       return requests;
     }
 
-    /** The Produce requests of all connections. A slow follower must not keep others out. */
+    /**
+     * Returns the bound, shared by all connections, on waiting Produce requests. It is separate so
+     * that a slow follower cannot block other kinds of requests.
+     */
     public Queued writes() {
       return writes;
     }
 
-    /** The connection has ended, and holds nothing from now on. Its queued calls still count. */
+    /**
+     * Releases all bytes of this account because its connection has ended. The connection's calls
+     * that are queued in handlers still count.
+     */
     public void close() {
       lock.lock();
       try {
@@ -115,7 +139,10 @@ public final class WaitingMemory {
     }
   }
 
-  /** Calls that stay in the heap until their handler is done, also without their connection. */
+  /**
+   * Bounds the heap of calls that stay in memory until their handler is done, even if their
+   * connection has closed.
+   */
   public final class Queued {
     private final HeapAllowance queued;
 
@@ -126,7 +153,7 @@ public final class WaitingMemory {
       this.queued = queued;
     }
 
-    /** Whether the queued requests leave space for more. */
+    /** Returns whether there is heap left for another queued request. If not, counts a refusal. */
     public boolean mayEnqueue() {
       boolean hasRoom = queued.freeBytes() > 0;
       if (!hasRoom) {
@@ -135,7 +162,7 @@ public final class WaitingMemory {
       return hasRoom;
     }
 
-    /** Counts a call until {@link #dequeue}. */
+    /** Counts a call's heap bytes against the bound, until {@link #dequeue} is called. */
     public void enqueue(Object call, long bytes) {
       lock.lock();
       try {
@@ -146,7 +173,7 @@ public final class WaitingMemory {
       }
     }
 
-    /** The call's handler is done with it. Safe to repeat. */
+    /** Stops counting a call's heap, because its handler is done with it. Safe to repeat. */
     public void dequeue(Object call) {
       lock.lock();
       try {

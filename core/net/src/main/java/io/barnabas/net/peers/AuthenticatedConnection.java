@@ -5,11 +5,13 @@ import io.barnabas.world.ForwardingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection whose session ends at some time. The caller must open another connection before
- * then: the peer would close this one at the next request.
+ * A connection to another node whose SASL session expires. The caller must switch to a new
+ * connection in time, because the peer would close this one at the first request after the expiry.
  */
 final class AuthenticatedConnection extends ForwardingConnection {
-  /** By the world's clock. */
+  /**
+   * The time on the monotonic clock from which this connection must not be used for new requests.
+   */
   private final long endsNanos;
 
   AuthenticatedConnection(Connection stream, long endsNanos) {
@@ -17,7 +19,10 @@ final class AuthenticatedConnection extends ForwardingConnection {
     this.endsNanos = endsNanos;
   }
 
-  /** Whether a connection takes no further requests. */
+  /**
+   * Returns whether the connection's SASL session is about to expire, so that it must not be used
+   * for new requests. Returns false for null and for connections without such a limit.
+   */
   static boolean isOver(@Nullable Connection connection, long nowNanos) {
     return connection instanceof AuthenticatedConnection it && nowNanos - it.endsNanos >= 0;
   }

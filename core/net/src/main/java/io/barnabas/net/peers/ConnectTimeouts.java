@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
  * outcome resets the timeout, so an unreachable host is retried at the usual pace. Thread-safe.
  */
 final class ConnectTimeouts {
-  /** Below the ten seconds after which a listener ends a handshake. */
+  /**
+   * The upper limit for a doubled connect timeout. It is below the ten seconds after which a
+   * listener aborts a handshake.
+   */
   private static final long MAX_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
   private static final int MAX_ADDRESSES = 1_000;
@@ -32,7 +35,10 @@ final class ConnectTimeouts {
     firstTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs());
   }
 
-  /** As {@link Network#connect}, with this peer's current timeout. */
+  /**
+   * Opens a connection to the peer with that peer's current timeout. Doubles the timeout for the
+   * next attempt if the TLS or SASL handshake times out.
+   */
   Connection connect(InetSocketAddress peer) throws IOException {
     Long raisedNanos = raisedTimeoutsNanos.remove(peer);
     long timeoutNanos = raisedNanos == null ? firstTimeoutNanos : raisedNanos;

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Requests on a new connection that no other thread uses yet, one at a time. */
+/**
+ * Sends blocking requests, one at a time, on a new connection that no other thread uses yet. Used
+ * for SASL and ApiVersions.
+ */
 final class FirstRequests {
   private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
@@ -29,7 +32,10 @@ final class FirstRequests {
     return parse(exchange, body);
   }
 
-  /** The bytes may come from any program that listens at the peer's address. */
+  /**
+   * Parses a response and turns any parse error into an IOException, because any program might be
+   * listening at the peer's address.
+   */
   private static ApiMessage parse(PeerExchange exchange, ByteBuffer body) throws IOException {
     try {
       return exchange.read(body);

@@ -2,7 +2,10 @@ package io.barnabas.net.peers;
 
 import java.io.IOException;
 
-/** No byte of the request was sent, so the peer has not seen it. */
+/**
+ * Signals that a request failed before any byte of it was sent, so the peer cannot have executed
+ * it.
+ */
 public final class NotSentException extends IOException {
   public NotSentException(String message) {
     super(message);

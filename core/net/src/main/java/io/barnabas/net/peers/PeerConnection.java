@@ -59,9 +59,8 @@ final class PeerConnection {
   }
 
   /**
-   * Begins to open the connection.
-   *
-   * @param onEnd called once after the connection has ended, by one of its threads
+   * Starts the thread that opens the connection and writes its requests.
+   * @param onEnd called once by that thread after the connection has ended
    */
   void start(String name, Runnable onEnd) {
     WorldThread started =
@@ -81,7 +80,10 @@ final class PeerConnection {
     }
   }
 
-  /** Queues a request; false if the connection has ended or takes no further requests. */
+  /**
+   * Queues a request, or fails it at once if too many are pending. Returns false if this connection
+   * has ended or accepts no new requests, so that the caller must open another.
+   */
   boolean offer(PeerExchange exchange, int timeoutMs) {
     monitor.lock();
     try {
@@ -111,12 +113,18 @@ final class PeerConnection {
     }
   }
 
-  /** A request in flight whose future is done has timed out. The caller holds the monitor. */
+  /**
+   * Returns whether a sent request has timed out and its response is still outstanding. The caller
+   * holds the monitor.
+   */
   private boolean hasLateReply() {
     return inFlight.stream().anyMatch(each -> each.reply().isDone());
   }
 
-  /** The peer's versions, once it has responded; empty if the connection has ended. */
+  /**
+   * Returns a future of the API versions that the peer supports, or empty if the connection has
+   * ended.
+   */
   Optional<CompletableFuture<PeerVersions>> versions() {
     monitor.lock();
     try {
@@ -146,8 +154,8 @@ final class PeerConnection {
   }
 
   /**
-   * Ends the connection if no reply at all has arrived for too long; checks again later while the
-   * late reply is missing.
+   * Closes the connection if no response at all has arrived within the silence limit. Otherwise
+   * schedules another check, for as long as the timed-out request has no response.
    */
   private void endIfSilent(PeerExchange late) {
     long silentNanos;
@@ -228,7 +236,10 @@ final class PeerConnection {
     failAll();
   }
 
-  /** Asks on each new connection: after a restart the peer may serve other versions. */
+  /**
+   * Requests the peer's supported API versions, within the connect timeout. Every new connection
+   * does this, because the peer may have restarted with another release.
+   */
   private PeerVersions askVersions(Connection open, String name) throws IOException {
     Clock.Timer timer =
         world
@@ -258,7 +269,10 @@ final class PeerConnection {
     }
   }
 
-  /** The next request to write; null when the connection ends. */
+  /**
+   * Blocks until a request is queued, marks it as in flight and returns it. Returns null when the
+   * connection has ended or was idle for too long.
+   */
   private @Nullable PeerExchange next() {
     monitor.lock();
     try {
@@ -283,7 +297,10 @@ final class PeerConnection {
     }
   }
 
-  /** Whether the peer serves the request. If not, fails the request, of which nothing was sent. */
+  /**
+   * Converts the request to a version that the peer supports, and returns true. If there is no such
+   * version, fails the request as not sent and returns false.
+   */
   private boolean isServed(PeerExchange exchange, PeerVersions served) {
     try {
       exchange.fit(served);

@@ -12,8 +12,8 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to a peer on its way to its reply. The monitor of its connection guards the fields that
- * change.
+ * One serialised request to another node, with the future for its response. The monitor of its
+ * connection guards the mutable fields.
  */
 final class PeerExchange {
   private static final int CORRELATION_ID_AT = 8;
@@ -21,8 +21,8 @@ final class PeerExchange {
   private final ApiKeys api;
   private final String clientId;
 
-  // The writing thread sets both before it sends the request; the reading thread reads them
-  // afterwards.
+  // The writing thread sets the version and the frame before it sends the request; the reading
+  // thread reads them afterwards.
   private volatile short version;
   private volatile ByteBuffer frame;
   private final CompletableFuture<ApiMessage> reply = new CompletableFuture<>();
@@ -79,7 +79,7 @@ final class PeerExchange {
     }
   }
 
-  /** Gives the request its correlation id, before it is sent. */
+  /** Sets the request's correlation id. Must be called before the request is sent. */
   void number(int id) {
     correlationId = id;
   }
@@ -97,12 +97,12 @@ final class PeerExchange {
     return sentNanos;
   }
 
-  /** Keeps the timer that {@link #cancelTimer} cancels. */
+  /** Stores the request's timeout timer, so that {@link #cancelTimer} can cancel it. */
   void timedBy(Clock.Timer next) {
     timer = next;
   }
 
-  /** The request with its correlation id, ready to be written. */
+  /** Returns the serialised request with its correlation id filled in, ready to be written. */
   ByteBuffer frame() {
     return frame.putInt(CORRELATION_ID_AT, correlationId);
   }

@@ -35,9 +35,10 @@ public record PeerLimits(
   }
 
   /**
-   * For a broker's heartbeats. A connection with a late reply may be broken or only slow. So the
-   * next heartbeat takes a new one, and the old one stays open for the rest of the session: a
-   * controller of an earlier release takes its end for that of the process.
+   * Returns the limits for a broker's heartbeats. A connection with a late response may be broken
+   * or only slow, so the next heartbeat uses a new connection. The old connection stays open for
+   * the rest of the session, because a controller of an earlier release treats its closing as the
+   * end of the broker's process.
    */
   public static PeerLimits forHeartbeats(int sessionTimeoutMs) {
     int patienceMs = Math.max(2_000, sessionTimeoutMs);
@@ -45,16 +46,17 @@ public record PeerLimits(
   }
 
   /**
-   * For requests that the node sends for itself. Once a reply is late, the connection counts as
-   * broken unless other replies arrive.
+   * Returns the limits for requests that the node sends on its own behalf. Once a response is late,
+   * the connection counts as broken unless other responses arrive.
    */
   public static PeerLimits forControl() {
     return new PeerLimits(1_000, 100 << 20, 2_000, 60_000, 1);
   }
 
   /**
-   * For requests of many clients, each with its own time limit. One client's short limit or slow
-   * request must not end the connection for the others.
+   * Returns the limits for requests that are sent on behalf of many clients, each with its own
+   * timeout. One client's short timeout or slow request must not close the connection for the other
+   * clients.
    */
   public static PeerLimits forClients() {
     return new PeerLimits(1_000, 100 << 20, 2_000, 60_000, 60_000);

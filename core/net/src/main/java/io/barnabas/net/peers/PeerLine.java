@@ -24,9 +24,9 @@ import org.apache.kafka.common.protocol.Readable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection for one thread that sends a request and waits for its reply, again and again, to one
- * peer at a time. That thread writes the requests and reads the replies itself, so a round trip
- * wakes no other thread. Any thread may interrupt the wait with {@link #breakIn}.
+ * A blocking connection for one thread that repeatedly sends a request to a peer and waits for the
+ * response. That thread writes and reads the socket itself, so a round trip wakes no other thread.
+ * Any thread may abort the wait with {@link #breakIn}.
  */
 public final class PeerLine implements AutoCloseable {
   private static final int HEAD_BYTES = 2 * Integer.BYTES;
@@ -38,16 +38,25 @@ public final class PeerLine implements AutoCloseable {
    */
   private static final int MAX_SPARE_BYTES = 2 << 20;
 
-  /** Beyond that, the buffer grows in such steps. */
+  /**
+   * For a response of more than 2 MiB, the buffer's capacity is rounded up to a multiple of this
+   * size instead of being doubled.
+   */
   private static final long GROWTH_BYTES = 1 << 20;
 
-  /** A larger buffer is kept for this long after the last reply that needed it. */
+  /** How long a large response buffer is kept after the last response that needed it. */
   private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** A request that is given up waits for its reply at most for so long. */
+  /**
+   * The longest time after sending for which an aborted request may still receive its response,
+   * which avoids reconnecting.
+   */
   private static final long MAX_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** If a connection opened faster than this, an abandoned request does not wait for its reply. */
+  /**
+   * A connection that opened faster than this is cheap to replace, so aborting a request closes it
+   * without waiting for the response.
+   */
   private static final long COSTLY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final String GIVEN_UP = "the request was given up";
@@ -64,16 +73,25 @@ public final class PeerLine implements AutoCloseable {
   private Clock.@Nullable Timer timer;
   private boolean closed;
 
-  /** How long the connection took to open, at most {@link #MAX_GRACE_NANOS}; 0 if it was quick. */
+  /**
+   * How long after sending an aborted request may still wait for its response. It is the time that
+   * the connection took to open, at most {@link #MAX_GRACE_NANOS}, or 0 if it opened quickly.
+   */
   private volatile long graceNanos;
 
-  /** Only the asking thread writes it, so that thread may read it without the lock. */
+  /**
+   * The time at which the last request was sent or the connection was opened. Only the requesting
+   * thread writes it, so that thread may read it without the lock.
+   */
   private long lastAskedNanos;
 
-  /** The reason for giving up the current or next request. Written under the lock. */
+  /**
+   * The reason why the current or next request is aborted, or null if it is not. Written under the
+   * lock.
+   */
   private volatile @Nullable String brokenBy;
 
-  /** The time by which the reply must arrive. Only valid while {@link #waits}. */
+  /** The deadline for the current request's response. Only valid while {@link #waits} is true. */
   private volatile long dueNanos;
 
   private volatile boolean waits;
@@ -81,7 +99,7 @@ public final class PeerLine implements AutoCloseable {
   /** Whether the reply has begun to arrive. */
   private volatile boolean comes;
 
-  // Only the asking thread uses these.
+  // Only the thread that sends the requests uses the following fields.
   private @Nullable InetSocketAddress address;
   private @Nullable PeerVersions versions;
   private ByteBuffer memory = ByteBuffer.allocateDirect(SMALLEST_BYTES);
@@ -89,19 +107,18 @@ public final class PeerLine implements AutoCloseable {
   private int lastCorrelationId;
 
   /**
-   * Opens no connection yet.
-   *
-   * @param purpose names this node to its peers, as the client id
-   * @param limits for each connection
+   * Creates a client on the {@code World}'s network. It connects with the first request.
+   * @param purpose the client id that peers see
+   * @param limits the limits for each connection
    */
   public PeerLine(World world, String purpose, PeerLimits limits) {
     this(world, world.network(), purpose, limits, _ -> true);
   }
 
   /**
-   * Connects over another network than the world's.
-   *
-   * @param resize is asked before the reply buffer gets another capacity
+   * Creates a client that connects over the given network, such as one with TLS.
+   * @param resize receives each new capacity of the response buffer in bytes, and returns whether
+   * it is allowed
    */
   public PeerLine(
       World world, Network network, String purpose, PeerLimits limits, IntPredicate resize) {
@@ -113,14 +130,14 @@ public final class PeerLine implements AutoCloseable {
   }
 
   /**
-   * Sends a request and waits for its reply. The reply's records and byte buffers are valid until
-   * the next request.
-   *
+   * Sends a request and blocks until its response arrives. The response's records and byte buffers
+   * are valid until the next request.
    * @param newest the newest version in which this node can write the request; the request is sent
-   *     in the newest version that the peer knows too
-   * @param waitMs the time for which the peer may delay its reply; the silence limit is added to it
-   * @throws IOException if there is no reply; the next request then opens another connection,
-   *     unless it was given up unsent on a connection that was slow to open
+   * in the newest version that the peer supports too
+   * @param waitMs the time for which the peer may delay its response; the silence limit is added to
+   * it
+   * @throws IOException if there is no response. The next request then opens a new connection,
+   * unless this request was aborted before sending and the connection was slow to open
    */
   public ApiMessage ask(
       InetSocketAddress to, ApiKeys api, short newest, ApiMessage request, int waitMs)
@@ -137,9 +154,9 @@ public final class PeerLine implements AutoCloseable {
   }
 
   /**
-   * Like {@link #ask}, but as an ordinary client of another cluster. Any common version will do,
-   * and the heap for the parsed reply is bounded.
-   *
+   * Sends a request to a broker of another cluster as an ordinary client, and blocks until the
+   * response arrives. Any version that both sides support is acceptable, and the heap for the
+   * parsed response is bounded.
    * @param request builds the request for a version
    */
   public ApiMessage askAsClient(
@@ -195,7 +212,10 @@ public final class PeerLine implements AutoCloseable {
     }
   }
 
-  /** Comes just before a request is written. Throws if the request was given up already. */
+  /**
+   * Sets the response deadline just before a request is written. Throws if the request has already
+   * been aborted.
+   */
   private void beginWait(long delayNanos) throws IOException {
     lock.lock();
     try {
@@ -210,7 +230,10 @@ public final class PeerLine implements AutoCloseable {
     }
   }
 
-  /** Asks on each new connection: after a restart the peer may serve other versions. */
+  /**
+   * Returns the API versions that the peer supports. They are requested once for each connection,
+   * because the peer may have restarted with another release.
+   */
   private PeerVersions versions(Connection open) throws IOException {
     PeerVersions known = versions;
     if (known == null) {
@@ -230,7 +253,9 @@ public final class PeerLine implements AutoCloseable {
     return e.getMessage() == null ? e.toString() : e.getMessage();
   }
 
-  /** Clears the reason for breaking in, as the interrupted request has ended. */
+  /**
+   * Clears the abort reason after the aborted request has ended, so that the next request can run.
+   */
   private void heardOf() {
     lock.lock();
     try {
@@ -240,7 +265,10 @@ public final class PeerLine implements AutoCloseable {
     }
   }
 
-  /** The present connection if it leads to this peer and was used recently; a new one otherwise. */
+  /**
+   * Returns the current connection if it leads to this peer, was used recently and has a valid SASL
+   * session. Otherwise opens a new connection.
+   */
   private Connection connected(InetSocketAddress to) throws IOException {
     lock.lock();
     try {
@@ -335,7 +363,7 @@ public final class PeerLine implements AutoCloseable {
     }
   }
 
-  /** The capacity of the reply buffer. */
+  /** Returns the current capacity of the response buffer in bytes. */
   int keptBytes() {
     return memory.capacity();
   }
@@ -351,11 +379,11 @@ public final class PeerLine implements AutoCloseable {
   // --- any thread
 
   /**
-   * Gives up the current request, or the next one if there is none. Lets a reply that has begun to
-   * arrive finish: with repeated calls a long reply would never arrive.
-   *
-   * <p>Giving up a request that was sent costs the connection, and with it a TLS handshake and
-   * authentication. If the connection was slow to open, the reply gets as much time again.
+   * Aborts the current request, or the next one if none is in progress. A response that has begun
+   * to arrive may finish, because with repeated aborts a long response would never arrive.
+   * <p>Aborting a sent request closes the connection, and reconnecting costs a TLS handshake and
+   * authentication. So if the connection was slow to open, the response gets that much time to
+   * arrive first.
    */
   public void breakIn() {
     if (graceNanos == 0) {
@@ -382,12 +410,18 @@ public final class PeerLine implements AutoCloseable {
     }
   }
 
-  /** Gives up the request that was sent at this time, unless its reply has begun to arrive. */
+  /**
+   * Aborts the request that was sent at the given time, unless it has completed or its response has
+   * begun to arrive.
+   */
   private void giveUp(long askedNanos) {
     cutIf(() -> waits && !comes && lastAskedNanos == askedNanos, GIVEN_UP);
   }
 
-  /** Decides under the lock, so that no request can begin between the decision and the cut. */
+  /**
+   * Aborts the request and closes the connection if the condition holds. The condition is tested
+   * under the lock, so that no request can begin between the test and the abort.
+   */
   private void cutIf(BooleanSupplier isDue, String why) {
     Runnable ending;
     lock.lock();
@@ -403,7 +437,7 @@ public final class PeerLine implements AutoCloseable {
     ending.run();
   }
 
-  /** Gives up the current request and refuses all later ones. */
+  /** Closes the connection, which fails the current request, and rejects all later requests. */
   @Override
   public void close() {
     lock.lock();
@@ -426,7 +460,10 @@ public final class PeerLine implements AutoCloseable {
     ending.run();
   }
 
-  /** Call under the lock. Run the result after unlocking. It closes the connection. */
+  /**
+   * Clears the connection and timer fields, and returns an action that closes both. Call this under
+   * the lock, and run the action after unlocking.
+   */
   private Runnable detach() {
     Optional<Connection> open = Optional.ofNullable(connection);
     Optional<Clock.Timer> set = Optional.ofNullable(timer);
@@ -442,7 +479,10 @@ public final class PeerLine implements AutoCloseable {
     return TimeUnit.MILLISECONDS.toNanos(limits.maxSilenceMs());
   }
 
-  /** One timer serves all requests. A timer for each would cost as much as sending the request. */
+  /**
+   * Schedules the next check for an overdue response. One timer serves all requests, because a
+   * timer for each would cost as much as sending the request.
+   */
   private void watchAfter(long nanos) {
     timer = world.clock().schedule(nanos, this::watch);
   }
@@ -451,7 +491,10 @@ public final class PeerLine implements AutoCloseable {
     cutIf(this::isOverdue, "there was no response in time");
   }
 
-  /** Under the lock. Sets the timer again if the connection goes on. */
+  /**
+   * Returns whether the current request's response has missed its deadline. If not, and the
+   * connection is open, schedules the next check. The caller holds the lock.
+   */
   private boolean isOverdue() {
     if (connection == null) {
       return false;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  * connection, because its release may differ from this node's and may change with a restart.
  */
 public final class PeerVersions {
-  /** Every release serves this version of ApiVersions. */
+  /** The version of the ApiVersions request that is sent to peers. Every release supports it. */
   private static final short VERSION = 0;
 
   private record Range(short oldest, short newest) {}
@@ -32,10 +32,9 @@ public final class PeerVersions {
   }
 
   /**
-   * Asks the peer on a new connection and waits for the response. No other thread may use the
-   * connection yet.
-   *
-   * @param purpose names this node to the peer, as the client id
+   * Sends an ApiVersions request on a new connection and blocks until the response arrives. No
+   * other thread may use the connection yet.
+   * @param purpose the client id that the peer sees
    * @throws IOException if the peer gives no valid response
    */
   static PeerVersions ask(Connection open, String purpose) throws IOException {
@@ -78,16 +77,19 @@ public final class PeerVersions {
     return (short) newest;
   }
 
-  /** The oldest version that nodes use. Older ones would silently drop fields that nodes need. */
+  /**
+   * Returns the oldest version of an API that this node sends to other nodes. Older versions would
+   * silently drop fields that nodes need.
+   */
   private static int oldestHere(ApiKeys api) {
     return switch (api) {
-      // Topic ids.
+      // Version 13 added topic ids.
       case FETCH -> 13;
-      // Broker epochs of the in-sync replicas.
+      // Version 3 added the broker epochs of the in-sync replicas.
       case ALTER_PARTITION -> 3;
-      // The broker's directories and its last epoch.
+      // Version 3 has the broker's data directories and its previous epoch.
       case BROKER_REGISTRATION -> 3;
-      // Failed directories.
+      // Version 1 added the failed data directories.
       case BROKER_HEARTBEAT -> 1;
       default -> api.oldestVersion();
     };

@@ -33,15 +33,17 @@ public final class Peers implements AutoCloseable {
   // Under the monitor.
   private final Map<InetSocketAddress, PeerConnection> connections = new HashMap<>();
 
-  /** Connections that newer ones have replaced. They only wait for their last replies. */
+  /**
+   * Connections that newer ones have replaced. They accept no new requests, and only wait for their
+   * outstanding responses.
+   */
   private final Set<PeerConnection> replaced = new LinkedHashSet<>();
 
   private boolean closed;
 
   /**
-   * Opens no connections yet.
-   *
-   * @param purpose names the threads, and this node to its peers as the client id
+   * Creates a sender that connects to each peer with the first request to it.
+   * @param purpose the prefix of the thread names, and the client id that peers see
    */
   public Peers(World world, String purpose, PeerLimits limits) {
     this.world = world;
@@ -93,7 +95,10 @@ public final class Peers implements AutoCloseable {
     }
   }
 
-  /** Opens a connection. The caller holds the monitor. */
+  /**
+   * Starts a new connection to the peer, which replaces any existing one for new requests. The
+   * caller holds the monitor.
+   */
   private PeerConnection open(InetSocketAddress address) {
     PeerConnection opened = new PeerConnection(world, address, limits, timeouts);
     PeerConnection before = connections.put(address, opened);
@@ -118,7 +123,7 @@ public final class Peers implements AutoCloseable {
           || open(address).offer(exchange, timeoutMs)) {
         return exchange.reply();
       }
-      // The new connection's thread was refused before this one could hand it the request.
+      // The new connection failed before this thread could queue the request on it.
       return CompletableFuture.failedFuture(
           new NotSentException(
               "%s:%s: there is no connection"

@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
 public final class SaslNetwork implements Network {
   private static final Logger LOG = LoggerFactory.getLogger(SaslNetwork.class);
 
-  /** The first version whose response has the session's lifetime. */
+  /**
+   * The version in which SASL requests are sent: the first whose response includes the session's
+   * lifetime.
+   */
   private static final short VERSION = 1;
 
   private static final int MAX_REASON_CHARACTERS = 500;
@@ -41,10 +44,16 @@ public final class SaslNetwork implements Network {
   private final Network network;
   private final SaslUser user;
 
-  /** The last refusal by address, so that a repeated one is logged once. */
+  /**
+   * The reason for the last failed authentication at each address, so that a repeated reason is
+   * logged only once.
+   */
   private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
-  /** Connects over another network, such as one with TLS. */
+  /**
+   * Wraps a network, such as one with TLS, so that each new connection authenticates as the given
+   * user.
+   */
   public SaslNetwork(World world, Network network, SaslUser user) {
     this.world = world;
     this.network = network;
@@ -73,7 +82,8 @@ public final class SaslNetwork implements Network {
       long lifetimeNanos = TimeUnit.MILLISECONDS.toNanos(authenticate(open));
       done = true;
       refusals.remove(address);
-      // Another connection must be there before this one's session ends.
+      // The connection is retired after half the session's lifetime, so that a new one is open
+      // before the session expires.
       return lifetimeNanos <= 0
           ? open
           : new AuthenticatedConnection(open, world.clock().nanoTime() + lifetimeNanos / 2);
@@ -97,7 +107,10 @@ public final class SaslNetwork implements Network {
     }
   }
 
-  /** Returns the session's lifetime in milliseconds; 0 if it has no end. */
+  /**
+   * Runs the SASL exchange on a new connection. Returns the session's lifetime in milliseconds, or
+   * 0 if it never expires.
+   */
   private long authenticate(Connection open) throws IOException {
     SaslClient client = user.begin();
     SaslHandshakeRequestData handshake =

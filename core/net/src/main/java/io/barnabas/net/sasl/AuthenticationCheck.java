@@ -13,20 +13,25 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
  */
 interface AuthenticationCheck extends AuthenticateCallbackHandler {
   /**
-   * Called before the callbacks for each token.
-   *
-   * @param requestBytes the length of the request with the token; it stays in memory until the
-   *     callbacks have run
+   * Called for each SASL message from the client, before the mechanism runs its callbacks.
+   * @param requestBytes the length of the request with the message; it stays in memory until the
+   * callbacks have run
    */
   void begin(int requestBytes);
 
   /** Why the authentication has failed, if the client's password or token is the cause. */
   Optional<String> reason();
 
-  /** How long the client's password or token proves its identity; empty if there is no limit. */
+  /**
+   * Returns for how many milliseconds the client's password or token remains valid, or empty if it
+   * never expires.
+   */
   OptionalLong lifetimeMs();
 
-  /** The delegation token that the client has named in place of a user. */
+  /**
+   * Returns the delegation token whose id the client gave as its user name, or empty if it used
+   * none.
+   */
   default Optional<DelegationCredential> delegation() {
     return Optional.empty();
   }
@@ -34,11 +39,11 @@ interface AuthenticationCheck extends AuthenticateCallbackHandler {
   @Override
   default void configure(
       Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
-    // The node has already read its settings.
+    // There is nothing to configure, because the node has already read its settings.
   }
 
   @Override
   default void close() {
-    // Holds nothing.
+    // There are no resources to release.
   }
 }

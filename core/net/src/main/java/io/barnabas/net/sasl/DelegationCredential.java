@@ -4,11 +4,10 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.security.scram.ScramCredential;
 
 /**
- * A delegation token, as an authentication needs it.
- *
+ * The data that is needed to authenticate a client with a delegation token.
  * @param owner the user as which the client authenticates
  * @param credential checks the token's HMAC, which is the client's password
- * @param leftMs the time for which the token still counts; 0 or less once it has ended. A renewal
- *     or an early end changes it. Thread-safe; never waits
+ * @param leftMs supplies the token's remaining lifetime; 0 or less once it has expired. Renewing or
+ * expiring the token changes it. Thread-safe; never waits
  */
 public record DelegationCredential(String owner, ScramCredential credential, LongSupplier leftMs) {}

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** The keys of tokens in a file. */
+/** Reads the public keys that verify OAuth tokens from a local JWKS file. */
 final class KeyFile implements KeySource {
   private final World world;
   private final Path path;

@@ -16,11 +16,12 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * Reads the keys of tokens from a server with HTTP or HTTPS. Each read makes a new client, so that
- * changed certificates take effect. This costs little, because reads are rare.
+ * Downloads the public keys that verify OAuth tokens from a JWKS endpoint over HTTP or HTTPS. Each
+ * download creates a new HTTP client, so that changed certificates take effect. This costs little,
+ * because downloads are rare.
  */
 final class KeyServer implements KeySource {
-  /** A server that takes longer counts as down. */
+  /** The time limit for one download of the keys. A server that takes longer counts as down. */
   static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int OK = 200;

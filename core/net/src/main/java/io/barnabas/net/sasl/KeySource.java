@@ -3,12 +3,14 @@ package io.barnabas.net.sasl;
 import io.barnabas.world.World;
 import java.io.IOException;
 
-/** A file or server with the keys of tokens. For one thread at a time. */
+/**
+ * A file or server from which the public keys that verify OAuth tokens are read. Not thread-safe.
+ */
 interface KeySource {
-  /** No issuer's keys are this long. */
+  /** The maximum size of a JWKS document. No real issuer's key set is this large. */
   int MAX_BYTES = 1 << 20;
 
-  /** Reads all keys, as text in the format JWKS of at most {@link #MAX_BYTES}. */
+  /** Reads all keys and returns them as a JWKS document of at most {@link #MAX_BYTES}. */
   String read() throws IOException;
 
   static KeySource of(World world, TokenSettings.Keys settings) {
@@ -17,7 +19,7 @@ interface KeySource {
         : new KeyServer(world, settings, KeyServer.MAX_NANOS);
   }
 
-  /** An error for more bytes than {@link #MAX_BYTES}. */
+  /** Creates the exception for a JWKS document that is larger than {@link #MAX_BYTES}. */
   static IOException tooLong() {
     return new IOException("it has more than %s bytes".formatted(MAX_BYTES));
   }

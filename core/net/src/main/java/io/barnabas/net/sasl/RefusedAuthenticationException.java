@@ -10,22 +10,27 @@ public final class RefusedAuthenticationException extends Exception {
   private final String reason;
 
   /**
-   * Without a stack trace, because any client can cause it.
-   *
-   * @param message for the client; the same for an unknown user and for a wrong password
-   * @param reason for the log, where the two cases differ
+   * Creates the exception without a stack trace, because any client can cause it.
+   * @param message the text for the client; the same for an unknown user and for a wrong password
+   * @param reason the text for the log, where the two cases differ
    */
   public RefusedAuthenticationException(String message, String reason) {
     super(message, null, false, false);
     this.reason = reason;
   }
 
-  /** The beginning of a text that the client has chosen, for a reason. */
+  /**
+   * Shortens and sanitises a text that the client has chosen, so that it can be quoted in a log
+   * line.
+   */
   static String quoted(String text) {
     return Printable.line(text, MAX_QUOTED_LENGTH);
   }
 
-  /** The cause in a few words, for the operator only. */
+  /**
+   * Returns why the authentication failed, in a few words. This is for the operator and must not be
+   * sent to the client.
+   */
   public String reason() {
     return reason;
   }

@@ -6,7 +6,7 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 
-/** One authentication of one client, on this node's side. For one thread. */
+/** The server's side of one SASL authentication of one client. Not thread-safe. */
 public final class SaslExchange {
   /**
    * The start of the SCRAM mechanism's error message about a client that repeats its nonce wrongly.
@@ -24,18 +24,17 @@ public final class SaslExchange {
   }
 
   /**
-   * Takes the client's next token.
-   *
-   * @param requestBytes the length of the whole request
-   * @return the token for the client, which may be empty
+   * Evaluates the client's next SASL message.
+   * @param requestBytes the length of the whole request that carries the message
+   * @return the SASL message to send back, which may be empty
    */
   public byte[] respond(byte[] token, int requestBytes) throws RefusedAuthenticationException {
     check.begin(requestBytes);
     try {
       byte[] response = server.evaluateResponse(token);
       if (mechanism().equals(SaslServers.OAUTHBEARER) && !isComplete()) {
-        // Fails at once. Otherwise the client would have to ask for the error, and some clients
-        // hang up instead.
+        // Fail at once. OAUTHBEARER would otherwise wait for the client to acknowledge the error,
+        // and some clients disconnect instead.
         throw new SaslAuthenticationException(new String(response, StandardCharsets.UTF_8));
       }
       return response == null ? new byte[0] : response;
@@ -44,13 +43,16 @@ public final class SaslExchange {
     } catch (SaslException | RuntimeException e) {
       throw refused(invalid(), e);
     } catch (StackOverflowError e) {
-      // The library's regular expressions use stack space for each letter.
+      // The regular expressions of Kafka's library use stack space for each character of the token.
       throw new RefusedAuthenticationException(
           invalid(), "its token of %s bytes is too long to be read".formatted(token.length));
     }
   }
 
-  /** Says nothing of the cause, which could tell a stranger which users there are. */
+  /**
+   * Returns the error message for the client. It omits the cause, which could reveal which users
+   * exist.
+   */
   private String invalid() {
     return "Authentication failed due to invalid credentials with SASL mechanism " + mechanism();
   }
@@ -73,7 +75,7 @@ public final class SaslExchange {
     return server.isComplete();
   }
 
-  /** The user's name. Valid once the exchange is complete. */
+  /** Returns the name of the authenticated user. Valid once the exchange is complete. */
   public String user() {
     return server.getAuthorizationID();
   }
@@ -84,8 +86,8 @@ public final class SaslExchange {
   }
 
   /**
-   * The client must authenticate again after this time; 0 means never. Valid once the exchange is
-   * complete.
+   * Returns after how many milliseconds the client must authenticate again, or 0 for never. Valid
+   * once the exchange is complete.
    */
   public long sessionMs() {
     long lifetimeMs = check.lifetimeMs().orElse(maxSessionMs);

@@ -12,18 +12,27 @@ import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 
-/** Begins the authentications at one listener. Thread-safe. */
+/**
+ * Creates the SASL exchanges for the clients of one listener, with the mechanisms that are enabled
+ * there. Thread-safe.
+ */
 public final class SaslServers {
-  /** A user's name and password as plain text. */
+  /** The SASL mechanism in which the client sends its name and password as plain text. */
   public static final String PLAIN = "PLAIN";
 
-  /** A proof that does not show the password, with SHA-256. */
+  /**
+   * The SASL mechanism in which the client proves with SHA-256 that it has the password, without
+   * sending it.
+   */
   public static final String SCRAM_SHA_256 = "SCRAM-SHA-256";
 
-  /** A proof that does not show the password, with SHA-512. */
+  /**
+   * The SASL mechanism in which the client proves with SHA-512 that it has the password, without
+   * sending it.
+   */
   public static final String SCRAM_SHA_512 = "SCRAM-SHA-512";
 
-  /** A token that an issuer has signed. */
+  /** The SASL mechanism in which the client presents an OAuth token that an issuer has signed. */
   public static final String OAUTHBEARER = OAuthBearerLoginModule.OAUTHBEARER_MECHANISM;
 
   private final SaslSettings settings;
@@ -31,10 +40,9 @@ public final class SaslServers {
   private final Function<TokenSettings.Keys, TokenKeys> keys;
 
   /**
-   * Checks SCRAM users against the credentials, tokens with the keys, and others against the
-   * settings.
-   *
-   * @param keys gives the keys of an issuer; called for each authentication with a token
+   * Creates an instance that checks SCRAM users against the credentials, OAuth tokens with the
+   * keys, and PLAIN users against the settings.
+   * @param keys supplies the keys of an issuer; called for each authentication with an OAuth token
    */
   public SaslServers(
       SaslSettings settings,
@@ -45,7 +53,7 @@ public final class SaslServers {
     this.keys = keys;
   }
 
-  /** At a listener without tokens. */
+  /** Creates an instance for a listener that does not offer OAUTHBEARER. */
   public SaslServers(SaslSettings settings, ScramCredentials credentials) {
     this(
         settings,
@@ -59,12 +67,17 @@ public final class SaslServers {
     return settings.mechanisms().stream().map(SaslSettings.Mechanism::name).toList();
   }
 
-  /** The longest request of an unauthenticated client. */
+  /**
+   * Returns the maximum size in bytes of a request from a client that has not authenticated yet.
+   */
   public int maxTokenBytes() {
     return settings.maxTokenBytes();
   }
 
-  /** Whether an authentication with an enabled mechanism can be judged now. */
+  /**
+   * Returns whether this node can verify credentials of the mechanism now. It cannot for SCRAM
+   * while it is starting and has not loaded the users.
+   */
   public boolean canJudge(String mechanism) {
     return credentials.areKnown()
         || !(mechanism.equals(SCRAM_SHA_256) || mechanism.equals(SCRAM_SHA_512));

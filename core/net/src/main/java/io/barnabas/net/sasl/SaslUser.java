@@ -20,7 +20,7 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
  * @param mechanism PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512
  */
 public record SaslUser(String mechanism, String name, Password password) {
-  /** Begins an authentication, on the client's side. */
+  /** Creates the SASL client for one authentication of this user at another node. */
   public SaslClient begin() throws SaslException {
     try {
       SaslClient client =

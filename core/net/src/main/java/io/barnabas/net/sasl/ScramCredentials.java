@@ -13,12 +13,18 @@ public interface ScramCredentials {
    */
   Optional<ScramCredential> find(String mechanism, String user);
 
-  /** The delegation token of an id, for one mechanism; empty if it is unknown or has ended. */
+  /**
+   * Looks up a delegation token by its id, for one SCRAM mechanism. Returns empty if the token is
+   * unknown or has expired.
+   */
   default Optional<DelegationCredential> findDelegation(String mechanism, String tokenId) {
     return Optional.empty();
   }
 
-  /** Whether a user without credentials does not exist. A starting node may not know it yet. */
+  /**
+   * Returns whether the credentials are loaded, so that a user without any really does not exist.
+   * This may be false while the node is starting.
+   */
   default boolean areKnown() {
     return true;
   }

@@ -32,8 +32,8 @@ import org.jose4j.lang.UnresolvableKeyException;
 /** Checks one client's token: its signature, its times, its audience and its issuer. */
 final class TokenCheck implements AuthenticationCheck {
   /**
-   * An authentication with a longer request does not wait for an unknown key. It would hold a part
-   * of the bound on long requests, which other requests need.
+   * The largest request for which an authentication waits until an unknown signing key is loaded. A
+   * larger request would meanwhile hold heap that other large requests need.
    */
   private static final int MAX_HELD_BYTES = 32 * 1024;
 
@@ -54,7 +54,8 @@ final class TokenCheck implements AuthenticationCheck {
   }
 
   /**
-   * Accepts no extensions, because no part of this node reads them. The mechanism leaves them out.
+   * Validates the client's OAuth token when the mechanism asks for that. SASL extensions are not
+   * supported, because nothing in this node reads them; the mechanism then drops them.
    */
   @Override
   public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
@@ -69,7 +70,8 @@ final class TokenCheck implements AuthenticationCheck {
 
   private void check(OAuthBearerValidatorCallback asked) {
     if (requestBytes <= MAX_HELD_BYTES) {
-      // The wait keeps only the token's text: the parsed token can be 100 times as large.
+      // Only the token's text is kept during the wait, because the parsed token can be 100 times as
+      // large.
       keys.await(requestBytes, known -> !lacksKey(asked.tokenValue(), known));
     }
     long nowMs = keys.world().clock().wallTimeMillis();
@@ -89,7 +91,7 @@ final class TokenCheck implements AuthenticationCheck {
     }
   }
 
-  /** Whether a token names a key that is not among these. */
+  /** Returns whether the token is signed with a key id that is not among the given keys. */
   private static boolean lacksKey(String token, VerificationKeyResolver known) {
     try {
       if (JsonWebStructure.fromCompactSerialization(token) instanceof JsonWebSignature signed
@@ -100,7 +102,7 @@ final class TokenCheck implements AuthenticationCheck {
     } catch (UnresolvableKeyException e) {
       return true;
     } catch (JoseException e) {
-      // The next check reports the fault.
+      // The token is malformed, which the full validation reports afterwards.
       return false;
     }
   }
@@ -134,8 +136,8 @@ final class TokenCheck implements AuthenticationCheck {
   }
 
   /**
-   * Issuers write one scope, or several in one text or in a list. Keycloak writes an empty text for
-   * none. Scopes grant nothing, so no form is refused.
+   * Extracts the token's scopes. Issuers write one scope, or several in one string or in a list,
+   * and Keycloak writes an empty string for none. Scopes grant nothing, so no form is rejected.
    */
   private Set<String> scopes(JwtClaims claims) {
     return switch (claims.getClaimValue(expected.scope())) {

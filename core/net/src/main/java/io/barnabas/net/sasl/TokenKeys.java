@@ -23,40 +23,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys that the tokens of clients are signed with. A thread of its own reads them again and
- * again. An authentication waits only if its token needs a key that is not known yet. Thread-safe.
+ * Caches the public keys that verify clients' OAuth tokens. A dedicated thread reloads them
+ * periodically. An authentication waits only if its token needs a key that is not loaded yet.
+ * Thread-safe.
  */
 public final class TokenKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TokenKeys.class);
 
-  /** The shortest pause between two reads that tokens with unknown keys cause. */
+  /**
+   * The minimum time between two reloads of the keys, however many tokens with unknown keys arrive.
+   */
   private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Reading a file is cheap, and its changes should soon take effect. */
+  /**
+   * The longest time between two reloads of keys from a file. Reading a file is cheap, and changes
+   * should take effect soon.
+   */
   private static final long MAX_FILE_PAUSE_MS = 30_000;
 
-  /** An authentication waits this long for an unknown key. */
+  /** The longest time that an authentication waits for an unknown signing key to be loaded. */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-  /** The longest pause between two reads, even if the settings ask for a longer one. */
+  /**
+   * The longest time between two reloads of the keys, even if the settings ask for a longer one.
+   */
   private static final long MAX_PAUSE_MS = TimeUnit.DAYS.toMillis(1);
 
   private static final int MAX_DOUBLINGS = 30;
 
-  /** Shorter requests do not use the memory that all requests share. */
+  /**
+   * Requests up to this size do not use the memory that all requests share, so any number of them
+   * may wait for a key.
+   */
   private static final int SMALL_BYTES = 4 * 1024;
 
   /**
-   * The most bytes in the longer requests of all waiting authentications. Any client can send such
-   * requests, and other requests need the memory, too.
+   * The maximum total size of the large requests whose authentications wait for a key. Any client
+   * can send such requests, and other requests need the memory too.
    */
   static final int MAX_WAITING_BYTES = 4 << 20;
 
   /**
-   * The result of a read.
-   *
-   * @param read the number of that read
-   * @param text the keys as they were read
+   * The keys that are in use after one attempt to reload them.
+   * @param read the sequence number of the attempt
+   * @param text the JWKS document as it was read
    */
   private record Found(long read, String text, VerificationKeyResolver keys) {}
 
@@ -81,7 +91,7 @@ public final class TokenKeys implements AutoCloseable {
     monitor = world.threads().newMonitor();
   }
 
-  /** Knows no keys until it is started. */
+  /** Creates an empty cache. The keys are first loaded when it is started. */
   public TokenKeys(World world, TokenSettings.Keys settings) {
     this(world, settings, KeySource.of(world, settings));
   }
@@ -174,18 +184,17 @@ public final class TokenKeys implements AutoCloseable {
   }
 
   /**
-   * The key that a token is signed with.
-   *
-   * @throws UnresolvableKeyException if it is not known
+   * Returns the cached key that verifies the token's signature, without waiting for a reload.
+   * @throws UnresolvableKeyException if the key is not loaded
    */
   Key find(JsonWebSignature token, List<JsonWebStructure> around) throws UnresolvableKeyException {
     return found.keys().resolveKey(token, around);
   }
 
   /**
-   * Waits until the keys are good for an authentication. Returns also if the next read does not
-   * find such keys, if it takes too long, and if too many authentications wait.
-   *
+   * Returns at once if the cached keys satisfy the predicate, and otherwise triggers a reload and
+   * waits for it. Also returns if the reload finds no such keys, if it takes too long, or if too
+   * many authentications are waiting.
    * @param requestBytes the length of the authentication's request, which stays in memory meanwhile
    */
   void await(int requestBytes, Predicate<VerificationKeyResolver> isGood) {
@@ -201,7 +210,8 @@ public final class TokenKeys implements AutoCloseable {
   }
 
   private void awaitRead(Found first, Predicate<VerificationKeyResolver> isGood) {
-    // Takes the number before the thread wakes, so that the read after the wake-up counts.
+    // The number of the next reload is taken before the loading thread is woken, so that the reload
+    // after the wake-up counts.
     long last = nextRead();
     signal.wake();
     long deadlineNanos = world.clock().nanoTime() + MAX_WAIT_NANOS;
@@ -233,7 +243,10 @@ public final class TokenKeys implements AutoCloseable {
     return monitor.locked(() -> begun + 1);
   }
 
-  /** The result of the next read; the previous result if that read does not end in time. */
+  /**
+   * Waits for a reload that is newer than the given result, and returns its keys. Returns the
+   * unchanged result if the deadline passes or the cache is closed first.
+   */
   private Found after(Found tried, long deadlineNanos) {
     monitor.lock();
     try {
@@ -247,7 +260,7 @@ public final class TokenKeys implements AutoCloseable {
     }
   }
 
-  /** Reads no more, and ends all waiting. */
+  /** Stops reloading the keys, and wakes all authentications that wait for a key. */
   @Override
   public void close() {
     signal.close();

@@ -79,10 +79,14 @@ final class UserCheck implements AuthenticationCheck {
     }
   }
 
-  /** The client has given the id of a token as its name. */
+  /**
+   * Looks up the delegation token whose id the client gave as its user name, and prepares the
+   * reason to log if the authentication fails.
+   */
   private void findDelegation() {
     delegation = credentials.findDelegation(mechanism.name(), user);
-    // An unknown name is left out: a client that mixes up its options sends the HMAC there.
+    // An unknown token id is not logged, because a client that mixes up its options sends the
+    // secret HMAC in its place.
     reason =
         Optional.of(
             delegation.isEmpty()
@@ -104,12 +108,13 @@ final class UserCheck implements AuthenticationCheck {
 
   @Override
   public void begin(int requestBytes) {
-    // Responds at once, whatever the length.
+    // The request's length does not matter, because this check never waits.
   }
 
   @Override
   public OptionalLong lifetimeMs() {
-    // A token may end during the authentication, and 0 would mean that the session never ends.
+    // The result is at least 1: the token may expire during the authentication, and 0 would mean
+    // that the session never expires.
     return delegation.isEmpty()
         ? OptionalLong.empty()
         : OptionalLong.of(Math.max(1, delegation.get().leftMs().getAsLong()));

@@ -23,10 +23,10 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authentication of one connection with SASL. Until the client has proved its identity, the
- * connection serves only ApiVersions and the requests of the authentication. A client may
- * authenticate again while its other requests are under way: all responses keep their order. For
- * the connection's reading thread, unless a method says otherwise.
+ * The SASL state of one client connection. Until the client has authenticated, the connection
+ * serves only ApiVersions and the SASL requests. A client may re-authenticate while its other
+ * requests are in progress, and all responses keep their order. Only the connection's reading
+ * thread may use it, unless a method says otherwise.
  */
 final class Authentication {
   /**
@@ -46,13 +46,19 @@ final class Authentication {
   private final LongTokenChecks longTokens;
   private final FailedAuthenticationDelay refusals;
 
-  /** Hears why an authentication failed, even if the client hangs up before the response. */
+  /**
+   * Receives the reason for a failed authentication, even if the client disconnects before the
+   * response.
+   */
   private final Consumer<String> failed;
 
   private volatile boolean hasFailed;
   private @Nullable SaslExchange exchange;
 
-  /** Whether the client sends tokens without requests around them, as in handshake version 0. */
+  /**
+   * Whether the client sends raw SASL tokens without Kafka request headers, as it does after a
+   * SaslHandshake of version 0.
+   */
   private boolean bare;
 
   private volatile boolean isUnjudged;
@@ -63,7 +69,7 @@ final class Authentication {
   private long userLastSeenNanos;
   private volatile @Nullable KafkaPrincipal principal;
 
-  /** The delegation token of the last authentication, if it had one. */
+  /** The delegation token that the client used in its last authentication, if any. */
   private Optional<DelegationCredential> delegation = Optional.empty();
 
   Authentication(
@@ -79,45 +85,60 @@ final class Authentication {
     this.failed = failed;
   }
 
-  /** The client's proven identity; empty before its first authentication. For any thread. */
+  /**
+   * Returns the client's authenticated principal, or empty before its first successful
+   * authentication. Any thread may call this.
+   */
   Optional<KafkaPrincipal> principal() {
     return Optional.ofNullable(principal);
   }
 
-  /** Whether the client has proved its identity. For any thread. */
+  /**
+   * Returns whether the client has authenticated successfully at least once. Any thread may call
+   * this.
+   */
   boolean isComplete() {
     return principal != null;
   }
 
-  /** Whether the next frame is a token without a request around it. */
+  /** Returns whether the next frame is a raw SASL token without a Kafka request header. */
   boolean takesBareToken() {
     return bare;
   }
 
-  /** Whether a first or a later authentication has failed. For any thread. */
+  /**
+   * Returns whether the first authentication or a re-authentication on this connection has failed.
+   * Any thread may call this.
+   */
   boolean hasFailed() {
     return hasFailed;
   }
 
-  /** Whether the session ended because this node could not judge it. */
+  /**
+   * Returns whether the connection was closed because this node is still starting and could not
+   * verify SCRAM credentials yet.
+   */
   boolean isUnjudged() {
     return isUnjudged;
   }
 
-  /** The longest request of an unauthenticated client. */
+  /**
+   * Returns the maximum size in bytes of a request from a client that has not authenticated yet.
+   */
   int maxTokenBytes() {
     return servers.maxTokenBytes();
   }
 
   /**
-   * Refuses a request that must not be parsed, because the client has not authenticated. Must be
-   * called before {@link #handles}.
-   *
+   * Throws if the client may not send this request, because it has not authenticated or its
+   * session, token or user is no longer valid. Must be called before the request is parsed and
+   * passed to {@link #handles}.
    * @param frame the request, from its position to its limit
    */
   void check(ByteBuffer frame) throws MalformedRequestException {
     if (hasFailed) {
-      // The refusal may wait behind an earlier request. Meanwhile the client gets no further try.
+      // The error response may be queued behind an earlier request. The client must not get another
+      // attempt meanwhile.
       throw new MalformedRequestException("its authentication has failed");
     }
     requestBytes = frame.remaining();
@@ -154,7 +175,10 @@ final class Authentication {
     }
   }
 
-  /** Responds to a request of the authentication; false if this is another request. */
+  /**
+   * Handles a SaslHandshake or SaslAuthenticate request and returns true. Returns false for any
+   * other request.
+   */
   boolean handles(RequestDispatcher.Incoming incoming) {
     switch (incoming.request()) {
       case SaslHandshakeRequestData request -> begin(request, incoming.call());
@@ -179,7 +203,8 @@ final class Authentication {
       return;
     }
     if (!servers.canJudge(request.mechanism())) {
-      // A refusal would tell the client that its password is wrong. Another node may know it.
+      // Close without an error response, which would tell the client that its password is wrong.
+      // Another node may be able to verify it.
       isUnjudged = true;
       call.close("this node is starting and does not know the users of SCRAM yet");
       return;
@@ -231,9 +256,8 @@ final class Authentication {
   }
 
   /**
-   * Takes a token that has no request around it.
-   *
-   * @return the result, which has no response around it either
+   * Evaluates a raw SASL token that came without a Kafka request header.
+   * @return the token to send back, also without a header
    */
   byte[] respondBare(byte[] token) throws CloseException {
     requestBytes = token.length;

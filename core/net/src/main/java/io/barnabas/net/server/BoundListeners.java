@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Ports that this process has bound. The system keeps early clients waiting until a {@link
- * ClientServer} accepts them. Thread-safe.
+ * The server sockets that this process has bound. Clients that connect early wait in the operating
+ * system's backlog until a {@link ClientServer} accepts them. Thread-safe.
  */
 public final class BoundListeners implements Closeable {
   private final List<Bound> all;
@@ -31,10 +31,9 @@ public final class BoundListeners implements Closeable {
   }
 
   /**
-   * Binds all ports or none.
-   *
+   * Binds the ports of all given listeners. If one fails, closes those already bound.
    * @throws BindException if an address is in use or does not belong to this machine; the message
-   *     names it
+   * names it
    */
   public static BoundListeners bind(World world, List<ListenerBinding> bindings)
       throws IOException {
@@ -42,9 +41,10 @@ public final class BoundListeners implements Closeable {
   }
 
   /**
-   * Also binds listeners that clients are not told of.
-   *
-   * @param ofControllers are served like the others, but are not among the {@link #addresses}
+   * Binds the ports of all given listeners, including controller listeners that are not advertised
+   * to clients. If one fails, closes those already bound.
+   * @param ofControllers listeners that are served like the rest, but are not among the {@link
+   * #addresses}
    */
   public static BoundListeners bind(
       World world, List<ListenerBinding> bindings, List<ListenerBinding> ofControllers)
@@ -87,7 +87,7 @@ public final class BoundListeners implements Closeable {
     return all;
   }
 
-  /** Without those of controllers. */
+  /** Returns the bound listeners except the controller listeners. */
   List<Bound> usual() {
     return usual;
   }
@@ -101,7 +101,7 @@ public final class BoundListeners implements Closeable {
     return usual.stream().map(each -> each.listener().localAddress()).toList();
   }
 
-  /** How clients authenticate at a listener; empty if they need not. */
+  /** Returns the SASL mechanisms of the named listener, or empty if it does not use SASL. */
   public Optional<SaslServers> sasl(String listener) {
     return usual.stream()
         .filter(each -> each.name().equals(listener))

@@ -32,14 +32,20 @@ import org.slf4j.LoggerFactory;
  * is not ready, writes the others. Thread-safe.
  */
 final class ClientConnection {
-  /** Operators configure the logger by this name. */
+  /**
+   * The logger has a fixed name that differs from the class's package, because operators configure
+   * it by that name.
+   */
   private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.net.ClientConnection");
 
   private static final String NODE_IS_FULL =
       "the node has as many connections as max.connections, its limit of open files and its heap"
           + " allow";
 
-  /** With its threads and a waiting fetch, as measured. The buffers are outside the heap. */
+  /**
+   * The measured heap of one connection without TLS, including its threads and a waiting fetch. Its
+   * buffers are outside the heap.
+   */
   private static final int PLAIN_HEAP_BYTES = 12 << 10;
 
   private static final int TLS_HEAP_BYTES = 20 << 10;
@@ -55,19 +61,19 @@ final class ClientConnection {
   private final WaitingMemory.Account memory;
   private final ConnectionTracker tracker;
 
-  /** Null if the listener expects no authentication. */
+  /** The connection's SASL state, or null if the listener does not use SASL. */
   private final @Nullable Authentication authentication;
 
   private final AtomicInteger threads = new AtomicInteger();
   private volatile Session session;
   private volatile boolean draining;
 
-  /** The request whose handler is running on the reading thread. */
+  /** The request whose handler is running on the reading thread, or null if none is. */
   private volatile RequestDispatcher.@Nullable Incoming underWay;
 
   /**
-   * Whether this connection has a spare place and may send only the requests that {@link
-   * ConnectionSlots#serves} allows.
+   * Whether this connection was accepted beyond the connection limit, in a spare slot. It may then
+   * send only the requests that {@link ConnectionSlots#serves} allows.
    */
   private volatile boolean spare;
 
@@ -101,7 +107,10 @@ final class ClientConnection {
 
   // --- the server's threads
 
-  /** Starts the reading thread, which waits first if the client has to. */
+  /**
+   * Starts the reading thread. It first waits out any delay that the connection throttle imposed,
+   * and then reads requests or closes the connection if the throttle rejected it.
+   */
   void start(ConnectionThrottle.Entry entry) {
     start(
         "net-read-",
@@ -130,8 +139,8 @@ final class ClientConnection {
       runWithin(body);
     } finally {
       end();
-      // Waits for the holds: a held request's bytes must stay, because another node's response may
-      // still refer to them.
+      // The buffers are released only after handlers have finished with the request's bytes,
+      // because another node's response may still refer to them.
       holds.await();
       leave();
     }
@@ -141,7 +150,7 @@ final class ClientConnection {
     try {
       body.run();
     } catch (OutOfMemoryError e) {
-      // Direct memory only: a full heap ends the JVM.
+      // This can only be a lack of direct memory, because a full heap terminates the JVM.
       broken(new NoMemoryException(e));
     }
   }
@@ -169,7 +178,10 @@ final class ClientConnection {
     }
   }
 
-  /** Ends the connection; its threads return soon. Safe to repeat. */
+  /**
+   * Closes the connection and drops its unsent responses. Its threads end soon afterwards. Safe to
+   * repeat.
+   */
   void end() {
     List<Runnable> actions = responses.end();
     if (actions == null) {
@@ -196,7 +208,10 @@ final class ClientConnection {
     end();
   }
 
-  /** Ends a connection beyond the limit, because another one needs its spare place. */
+  /**
+   * Closes a connection that is beyond the connection limit, because a newer connection needs its
+   * spare slot.
+   */
   void endAsSurplus() {
     tracker.failed(client(), Cause.CONNECTION_LIMIT, NODE_IS_FULL);
     end();
@@ -216,7 +231,9 @@ final class ClientConnection {
     shared.failedHandshakes().lineForReason(client(), reason).ifPresent(LOG::info);
   }
 
-  /** Whether the client has proved its identity, if the listener expects that. */
+  /**
+   * Returns true if the client has authenticated with SASL, or if the listener does not use SASL.
+   */
   boolean isAuthenticated() {
     return authentication == null || authentication.isComplete();
   }
@@ -227,27 +244,30 @@ final class ClientConnection {
     end();
   }
 
-  /** An estimate of the heap that it takes. */
+  /** Returns an estimate of this connection's heap in bytes, which is higher with TLS. */
   int heapBytes() {
     return connection instanceof TlsConnection ? TLS_HEAP_BYTES : PLAIN_HEAP_BYTES;
   }
 
-  /** Sets whether the connection has one of the spare places beyond the limit. */
+  /** Sets whether the connection occupies one of the spare slots beyond the connection limit. */
   void setSpare(boolean isSpare) {
     spare = isSpare;
   }
 
-  /** A number that changes whenever bytes are read or written. */
+  /**
+   * Returns the number of socket reads and writes so far. The idle check compares it with its
+   * previous value.
+   */
   long movements() {
     return frames.readsSeen() + writer.writesSeen();
   }
 
-  /** The client, with the identity that it has proved so far. */
+  /** Returns the connection's client, with the principal as which it has authenticated so far. */
   Client client() {
     return session.client();
   }
 
-  /** The number of responses that are ready and wait for their turn. */
+  /** Returns the number of responses that are ready but not yet being written. */
   int waitingResponses() {
     return responses.count(call -> call.state() == PendingCall.State.DONE);
   }
@@ -256,7 +276,10 @@ final class ClientConnection {
     return responses.count(call -> call.state() == PendingCall.State.OPEN && call.api() == api);
   }
 
-  /** Whether the client waits for this node's response. */
+  /**
+   * Returns whether the oldest pending request still has no response from its handler, so that the
+   * client is waiting for this node.
+   */
   boolean isOwing() {
     return responses.isOwing();
   }
@@ -266,12 +289,19 @@ final class ClientConnection {
     return underWay;
   }
 
-  /** See {@link ResponseQueue#writesWhilePinning}. */
+  /**
+   * Returns the number of socket writes so far if an unsent response pins a file in the full cache
+   * of tiered storage, and otherwise -1. An unchanged number shows a client that blocks downloads
+   * by not reading.
+   */
   long writesWhilePinning() {
     return responses.writesWhilePinning();
   }
 
-  /** See {@link FrameReader#frameInWant}. */
+  /**
+   * Returns the sequence number of the partly received request that holds a large buffer. Returns
+   * -1 if there is none, or if it is itself waiting for memory.
+   */
   long frameInWant() {
     return frames.frameInWant();
   }
@@ -341,7 +371,8 @@ final class ClientConnection {
   }
 
   private void endBurst() throws IOException {
-    // With TLS a read returns one record, however many have gathered.
+    // Letting requests accumulate does not help with TLS, because one read returns only one TLS
+    // record.
     if (burst.isReplicated()
         && frames.couldReadMoreAtOnce()
         && !(connection instanceof TlsConnection || connection instanceof NodeConnection)) {
@@ -427,7 +458,10 @@ final class ClientConnection {
     }
   }
 
-  /** Whether the request belongs to the authentication. If so, it is handled now. */
+  /**
+   * Handles the request and returns true if it is a SASL request. Returns false for any other
+   * request.
+   */
   private boolean isOfAuthentication(RequestDispatcher.Incoming incoming) {
     if (authentication == null || !authentication.handles(incoming)) {
       return false;
@@ -436,7 +470,10 @@ final class ClientConnection {
     return true;
   }
 
-  /** Takes over the state of the authentication after one of its steps. */
+  /**
+   * Updates the session's principal and the limits for the next frames after a step of the SASL
+   * exchange.
+   */
   private void adopt(Authentication changed) {
     changed.principal().ifPresent(principal -> session = session.as(principal));
     frames.expect(
@@ -461,7 +498,10 @@ final class ClientConnection {
             .flip());
   }
 
-  /** Waits until no request holds the connection. Sends the finished responses first. */
+  /**
+   * If reading from the connection is paused, flushes the finished responses and blocks until the
+   * pause ends.
+   */
   private void awaitRelease() throws IOException {
     if (holds.isHeld()) {
       beforeWaiting();
@@ -477,7 +517,10 @@ final class ClientConnection {
     return false;
   }
 
-  /** Refuses a request that the client may not send at all. */
+  /**
+   * Runs the admission check. If the client may not send this request at all, responds with an
+   * error and returns true.
+   */
   private boolean isRefused(RequestDispatcher.Incoming incoming) {
     PendingCall call = incoming.call();
     Errors error = shared.admission().admit(client(), call.clientId(), call.api(), call.activity());
@@ -573,7 +616,10 @@ final class ClientConnection {
     end();
   }
 
-  /** The response queue's access to this connection. */
+  /**
+   * The callbacks through which the response queue starts threads on this connection and notifies
+   * it.
+   */
   private final class Responding implements ResponseQueue.Owner {
     @Override
     public void startWriter() {

@@ -41,8 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts clients and serves their requests, each connection on its own threads. A node makes one,
- * serves little with it at first ({@link #early}) and everything after {@link #open}.
+ * Accepts client connections and serves their requests, each connection on its own threads. A
+ * starting node creates it with {@link #early} to serve a few APIs, and calls {@link #open} when it
+ * can serve all.
  */
 public final class ClientServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
@@ -53,7 +54,10 @@ public final class ClientServer implements Closeable {
    */
   private static final long ACCEPT_PAUSE_NANOS = 100 * MILLISECOND_NANOS;
 
-  /** The most time for unfinished responses when the server closes. */
+  /**
+   * The maximum time that closing the server waits for pending responses before it closes the
+   * connections.
+   */
   private static final long DRAIN_NANOS = 2_000 * MILLISECOND_NANOS;
 
   private static final long MAX_SWEEP_NANOS = 1_000 * MILLISECOND_NANOS;
@@ -67,7 +71,7 @@ public final class ClientServer implements Closeable {
   private final List<WorldThread> threads = new ArrayList<>();
   private final Map<ClientConnection, ConnectionTimeouts> connections = new LinkedHashMap<>();
 
-  /** The connections that have ended, by the name of their listener. Under the monitor. */
+  /** The recent number of closed connections, by listener name. Guarded by the monitor. */
   private final Map<String, RecentValues> ends = new HashMap<>();
 
   /** The requests whose handlers were running at the last call of {@link #endStuck}. */
@@ -119,12 +123,11 @@ public final class ClientServer implements Closeable {
   }
 
   /**
-   * Binds ports and serves at once: {@link BoundListeners#bind}, {@link #early} and {@link #open}
-   * in one.
-   *
+   * Binds the ports and starts a server that serves all given APIs at once, without admission
+   * checks.
    * @param handlers one for each API, the same at all listeners
    * @throws BindException if an address is in use or does not belong to this machine; the message
-   *     names it
+   * names it
    */
   public static ClientServer start(
       World world,
@@ -148,9 +151,8 @@ public final class ClientServer implements Closeable {
   }
 
   /**
-   * Accepts connections for a node that cannot serve yet. Carries out requests of the given
-   * handlers' APIs. Other requests wait for {@link #open}, for a limited time.
-   *
+   * Starts a server for a node that is still starting up. It serves only the APIs of the given
+   * handlers. Other requests wait for {@link #open}, for a limited time.
    * @param listeners the bound ports; closed with the server
    * @param ofNodes the name of the listener for other nodes
    * @param admission checks each request before its handler runs
@@ -171,9 +173,9 @@ public final class ClientServer implements Closeable {
   }
 
   /**
-   * Serves all requests from now on, first the waiting ones.
-   *
-   * @param handlers the handlers of a listener, by its name
+   * Installs the handlers of all APIs once the node has started, and lets the requests that waited
+   * for them proceed.
+   * @param handlers supplies the handlers of a listener, by its name
    * @param gone called after each connection has ended; must not block
    */
   public void open(
@@ -183,7 +185,10 @@ public final class ClientServer implements Closeable {
         (bound, each) -> each.open(new RequestDispatcher(handlers.apply(bound.name()).values())));
   }
 
-  /** Wraps the handlers of one listener, after {@link #open}. The testkit injects faults so. */
+  /**
+   * Wraps each request handler of one listener. Must be called after {@link #open}. The testkit
+   * uses this to inject faults.
+   */
   public void wrapHandlers(String listenerName, UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
     serving.entrySet().stream()
         .filter(each -> each.getKey().name().equals(listenerName))
@@ -214,12 +219,18 @@ public final class ClientServer implements Closeable {
     arrivals.limit(limits);
   }
 
-  /** The new connections of each listener, by name; those of all together have the name "". */
+  /**
+   * Returns the token buckets that limit the rate of new connections, by listener name. The bucket
+   * for all listeners together has the empty name.
+   */
   public Map<String, TokenBucket> arrivalsOfListeners() {
     return arrivals.ofListeners();
   }
 
-  /** The new connections of the hosts that have a limit for them, by address. */
+  /**
+   * Returns the token buckets that limit the rate of new connections, by IP address, for the hosts
+   * that have such a limit.
+   */
   public Map<String, TokenBucket> arrivalsOfHosts() {
     return arrivals.ofHosts();
   }
@@ -236,7 +247,7 @@ public final class ClientServer implements Closeable {
     return counts;
   }
 
-  /** The clients of the last hour, with their activity. */
+  /** Returns the table of this node's clients of the last hour, with their activity. */
   public ClientTable table() {
     return shared.clients();
   }
@@ -245,7 +256,10 @@ public final class ClientServer implements Closeable {
     return open().stream().map(ClientConnection::client).toList();
   }
 
-  /** The connections of a listener that end in a second, averaged over the last ten seconds. */
+  /**
+   * Returns how many connections of the listener are closed per second, averaged over the last ten
+   * seconds.
+   */
   public double endsPerSecond(String listenerName) {
     monitor.lock();
     try {
@@ -261,7 +275,10 @@ public final class ClientServer implements Closeable {
     return open().stream().mapToInt(ClientConnection::waitingResponses).sum();
   }
 
-  /** The requests of an API that wait for their response, such as fetches that wait for records. */
+  /**
+   * Returns the number of requests of an API whose handlers have not responded yet, such as fetches
+   * that wait for records.
+   */
   public int openRequests(ApiKeys api) {
     return open().stream().mapToInt(each -> each.openRequests(api)).sum();
   }
@@ -409,12 +426,11 @@ public final class ClientServer implements Closeable {
   // --- stuck requests
 
   /**
-   * Ends each connection whose handler works on the same request as at the previous call, so that
-   * its client can turn to another node. The handler itself goes on. For one thread at a time;
-   * never waits.
-   *
-   * @param which selects requests; must not change them
-   * @param reason for the log
+   * Closes each connection whose handler is still running the same request as at the previous call,
+   * so that its client can try another node. The handler itself continues. Only one thread at a
+   * time may call this; it never waits.
+   * @param which selects the requests to check; must not change them
+   * @param reason the reason for the log
    */
   public void endStuck(Predicate<ApiMessage> which, String reason) {
     Map<ClientConnection, PendingCall> now = new HashMap<>();
@@ -430,7 +446,10 @@ public final class ClientServer implements Closeable {
     underWay = now;
   }
 
-  /** Forgets which requests {@link #endStuck} saw last. */
+  /**
+   * Clears the running requests that {@link #endStuck} recorded, so that its next call closes no
+   * connection.
+   */
   public void forgetStuck() {
     underWay = Map.of();
   }

@@ -1,6 +1,9 @@
 package io.barnabas.net.server;
 
-/** A handler wants its connection closed. The message gives the reason. */
+/**
+ * Signals that a connection must be closed, usually because a handler has requested that. The
+ * message gives the reason.
+ */
 final class CloseException extends Exception {
   private final String reason;
 

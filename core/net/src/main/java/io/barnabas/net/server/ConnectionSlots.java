@@ -19,24 +19,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces the limit of connections. Some spare places beyond it let other nodes and an
- * administrator connect to a full node, for example to raise the limit. A connection with a spare
- * place may not produce or consume. As in Kafka, the listener for nodes allows everything there, if
- * clients have a listener of their own.
- *
- * <p>Of the last tenth of the heap for connections, a user gets at most half. There a connection
- * begins with a spare place, until a request shows its user. Thread-safe.
+ * Enforces the connection limit. Some spare slots beyond the limit let other nodes and an
+ * administrator connect to a full node, for example to raise the limit. A connection in a spare
+ * slot may not produce or consume. As in Kafka, the listener for other nodes is exempt from that
+ * restriction, if clients have a listener of their own.
+ * <p>One user gets at most half of the last tenth of the heap for connections. While only that
+ * tenth is left, a new connection starts in a spare slot, until a request shows its user.
+ * Thread-safe.
  */
 final class ConnectionSlots {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionSlots.class);
 
   /**
-   * Enough for about ten nodes that connect at once, and few compared to the open files of the
-   * logs.
+   * The number of connections allowed beyond the limit. It is enough for about ten nodes that
+   * connect at once, and small compared to the open files of the logs.
    */
   static final int SPARE = 200;
 
-  /** Applications need these APIs to produce and consume. The limit is meant for them. */
+  /**
+   * The APIs that applications need to produce and consume. Connections beyond the connection limit
+   * may not use them.
+   */
   private static final Set<ApiKeys> OF_PROGRAMS =
       EnumSet.of(
           ApiKeys.PRODUCE,
@@ -55,18 +58,19 @@ final class ConnectionSlots {
   private int taken;
   private boolean full;
 
-  /** The connections with spare places, the least recently used first. */
+  /** The connections in spare slots beyond the connection limit, the least recently used first. */
   private final Set<ClientConnection> spare = new LinkedHashSet<>();
 
-  /** The users of the connections that got their places from the last tenth. */
+  /**
+   * The user of each connection whose heap came from the last tenth of the heap for connections.
+   */
   private final Map<ClientConnection, String> scarce = new HashMap<>();
 
   private final Map<String, Long> scarceBytesByUser = new HashMap<>();
 
   /**
-   * All places are free.
-   *
-   * @param most the limit, without the spare places
+   * Creates the slots, all of them free.
+   * @param most the connection limit, without the spare slots
    * @param ofNodes the listener that only other nodes use, if there is one
    */
   ConnectionSlots(World world, int most, int mostSpare, Optional<String> ofNodes) {
@@ -82,7 +86,7 @@ final class ConnectionSlots {
     return ofNodes;
   }
 
-  /** Changes the limit. Existing connections keep their places. */
+  /** Changes the connection limit. Existing connections stay open, even if they exceed it. */
   void limit(int connections) {
     monitor.lock();
     try {
@@ -94,7 +98,8 @@ final class ConnectionSlots {
   }
 
   /**
-   * Gives a connection a place, or a spare one if the limit is reached; false if it must be closed.
+   * Assigns a slot to a new connection, or a spare slot if the limit is reached. Returns false if
+   * the connection must be closed.
    */
   boolean take(ClientConnection connection) {
     monitor.lock();
@@ -145,15 +150,18 @@ final class ConnectionSlots {
     return true;
   }
 
-  /** The connections to end, because others need their spare places. */
+  /**
+   * Returns the least recently used connections that exceed the number of spare slots. The caller
+   * must close them.
+   */
   List<ClientConnection> surplus() {
     return monitor.locked(
         () -> spare.stream().limit(Math.max(0, spare.size() - mostSpare)).toList());
   }
 
   /**
-   * Whether a connection with a spare place may send this request. Gives it an ordinary place if
-   * one is free.
+   * Returns whether a connection in a spare slot beyond the connection limit may send this request.
+   * Moves the connection to an ordinary slot if one is free.
    */
   boolean serves(ClientConnection connection, ApiMessage request) {
     monitor.lock();

@@ -13,20 +13,23 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Slows down clients that open connections faster than {@link ConnectionRateLimits} allow. A
- * listener accepts no connection until it may serve one more; the others wait in the system. A
- * connection of a host that opens too many is served later. Thread-safe.
+ * listener at its limit stops accepting, so further connections wait in the operating system's
+ * backlog. A connection from a host that exceeds its own rate is served after a delay. Thread-safe.
  */
 final class ConnectionThrottle {
-  /** As in Kafka, the average of ten seconds must keep to the rate. */
+  /**
+   * The parameters of the token buckets for new connections. As in Kafka, the rate is enforced as
+   * an average over ten seconds.
+   */
   private static final TokenBucket.Terms TERMS =
       new TokenBucket.Terms(TimeUnit.SECONDS.toNanos(10), TimeUnit.MINUTES.toNanos(1));
 
-  /** Kafka's longest pause between two connections of a listener. */
+  /** The longest time for which a listener pauses between two new connections, as in Kafka. */
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * A connection never waits longer for the other connections of its host: some clients give up
-   * after ten seconds.
+   * The longest delay for a connection whose host exceeds its connection rate; beyond that it is
+   * rejected. Some clients time out after ten seconds.
    */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -46,15 +49,17 @@ final class ConnectionThrottle {
   private ConnectionRateLimits limits = ConnectionRateLimits.NONE;
   private boolean closed;
 
-  /** A host's connections to the listeners of controllers are counted apart from its others. */
+  /**
+   * The key by which open connections are counted. A host's connections to controller listeners are
+   * counted separately from its other connections.
+   */
   private record Origin(String host, boolean atController) {}
 
   /**
-   * Has no limits yet.
-   *
+   * Creates a throttle that has no limits until they are set.
    * @param ofNodes the listener that only other nodes use, if there is one
-   * @param ofControllers the listeners at which the quorum's connections begin. Only their own
-   *     rates hold there, so that the clients of a broker cannot keep voters out
+   * @param ofControllers the listeners that accept the quorum's connections. Only their own rates
+   * apply there, so that a broker's clients cannot keep voters out
    */
   ConnectionThrottle(World world, Optional<String> ofNodes, Set<String> ofControllers) {
     this.ofControllers = ofControllers;
@@ -69,7 +74,7 @@ final class ConnectionThrottle {
     monitor.update(() -> limits = newLimits);
   }
 
-  /** Ends all waiting. */
+  /** Wakes all threads that wait to accept a connection, and lets none wait again. */
   void close() {
     monitor.update(() -> closed = true);
   }
@@ -115,9 +120,9 @@ final class ConnectionThrottle {
   }
 
   /**
-   * Counts a new connection, until {@link #leave}.
-   *
-   * @param host the client's address in digits
+   * Counts a new connection until {@link #leave}, and decides by its host's limits whether it is
+   * served at once, delayed or rejected.
+   * @param host the client's numeric IP address
    */
   Entry enter(String listener, String host) {
     monitor.lock();
@@ -167,12 +172,18 @@ final class ConnectionThrottle {
     }
   }
 
-  /** The new connections of each listener, by name; those of all together have the name "". */
+  /**
+   * Returns the token buckets that limit the rate of new connections, by listener name. The bucket
+   * for all listeners together has the empty name.
+   */
   Map<String, TokenBucket> ofListeners() {
     return listeners.recentlyUsedBuckets();
   }
 
-  /** The new connections of the hosts that have a limit, by address. */
+  /**
+   * Returns the token buckets that limit the rate of new connections, by IP address, for the hosts
+   * that have such a limit.
+   */
   Map<String, TokenBucket> ofHosts() {
     return hosts.recentlyUsedBuckets();
   }
@@ -189,7 +200,10 @@ final class ConnectionThrottle {
         new Entry(
             0, Optional.of("its host has as many connections as max.connections.per.ip allows"));
 
-    /** As in Kafka, the client has to wait before it can try again. */
+    /**
+     * Rejects a connection whose host opens connections far too fast. As in Kafka, it is closed
+     * only after a pause, so that the client cannot retry at once.
+     */
     static final Entry TOO_FAST =
         new Entry(
             MAX_PAUSE_NANOS,

@@ -3,9 +3,9 @@ package io.barnabas.net.server;
 import io.barnabas.net.memory.UnauthenticatedShare;
 
 /**
- * Ends one connection if it is idle or not authenticated for too long, or if its unfinished request
- * or unread response holds memory that others need. The server's sweep calls it at intervals, so a
- * busy connection need not read the clock or set timers. For one thread.
+ * Closes one connection if it is idle or unauthenticated for too long, or if its incomplete request
+ * or unread response holds memory that other clients need. The server's sweep thread calls it
+ * periodically, so a busy connection need not read the clock or set timers. Not thread-safe.
  */
 final class ConnectionTimeouts {
   /** A request may take this long to arrive while other requests wait for memory. */
@@ -14,7 +14,10 @@ final class ConnectionTimeouts {
   /** A client must authenticate within this time. */
   private static final long AUTHENTICATION_NANOS = 30_000_000_000L;
 
-  /** A response with tiered records may stand still this long while downloads wait for space. */
+  /**
+   * How long a client may leave a response with tiered records unread while downloads wait for the
+   * cache space that it pins.
+   */
   private static final long PINNING_NANOS = 30_000_000_000L;
 
   private final ClientConnection connection;
@@ -35,11 +38,10 @@ final class ConnectionTimeouts {
   }
 
   /**
-   * Checks the connection, and ends it if a limit has passed.
-   *
-   * @param memoryScarce whether a request waits for memory
-   * @param placesScarce whether a client without authentication waits for a place in a {@link
-   *     UnauthenticatedShare}
+   * Closes the connection if it has exceeded one of its time limits.
+   * @param memoryScarce whether any request is waiting for memory
+   * @param placesScarce whether any unauthenticated client is waiting for a permit of an {@link
+   * UnauthenticatedShare}
    */
   void look(long nowNanos, boolean memoryScarce, boolean placesScarce) {
     if (!connection.isAuthenticated() && nowNanos - beganNanos >= AUTHENTICATION_NANOS) {
@@ -70,7 +72,11 @@ final class ConnectionTimeouts {
     }
   }
 
-  /** Real users' names and proofs are short, so a long request before authentication is suspect. */
+  /**
+   * Returns how long an incomplete request may hold memory that other requests wait for. An
+   * unauthenticated client gets no time, because real credentials are short and a large request is
+   * suspect.
+   */
   private long patienceNanos() {
     return connection.isAuthenticated() ? SCARCE_FRAME_NANOS : 0;
   }

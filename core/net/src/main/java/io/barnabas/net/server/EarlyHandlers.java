@@ -16,7 +16,7 @@ public record EarlyHandlers(List<ApiHandler<?>> always, List<ApiHandler<?>> befo
     beforeAuthentication = List.copyOf(beforeAuthentication);
   }
 
-  /** The same for all clients. */
+  /** Creates early handlers that serve authenticated and unauthenticated clients alike. */
   public static EarlyHandlers always(Collection<? extends ApiHandler<?>> handlers) {
     return new EarlyHandlers(List.copyOf(handlers), List.of());
   }

@@ -6,18 +6,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Delays authentication failures, so that passwords cannot be tried fast. A refused client often
- * connects again at once, and each try costs the node a connection. So refusals wait longer while
- * there are many. An authentication that succeeds never waits. Thread-safe.
+ * Delays the responses to failed authentications, so that passwords cannot be guessed quickly. A
+ * rejected client often reconnects at once, and each attempt costs the node a connection, so the
+ * delay grows while there are many failures. A successful authentication is never delayed.
+ * Thread-safe.
  */
 final class FailedAuthenticationDelay {
-  /** Kafka's default. */
+  /**
+   * The minimum delay before a client is told that its authentication failed. This is Kafka's
+   * default.
+   */
   private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Clients must still get the refusal before they give up, and a stop waits for it. */
+  /**
+   * The maximum delay before a client is told that its authentication failed. The client must get
+   * the error before it times out, and a shutdown waits for the delay.
+   */
   private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The time between two refusals of the node. The longest wait may shorten it. */
+  /**
+   * The spacing between the responses to failed authentications across the whole node, unless that
+   * would exceed the maximum delay.
+   */
   private static final long BETWEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private final World world;
@@ -28,10 +38,14 @@ final class FailedAuthenticationDelay {
     lastDueNanos = new AtomicLong(world.clock().nanoTime());
   }
 
-  /** Waits until the refusal of a request of this length may be sent. */
+  /**
+   * Sleeps until the error response to a failed authentication may be sent. A large request gets
+   * only the minimum delay.
+   */
   void await(int requestBytes) {
     if (Integer.BYTES + requestBytes > RequestMemory.SMALL_BYTES) {
-      // A long request holds a place in an UnauthenticatedShare, for which others may wait.
+      // A large request holds a permit of an UnauthenticatedShare, for which other clients may be
+      // waiting.
       world.threads().sleep(LEAST_NANOS);
       return;
     }

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 final class FailedHandshakes {
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Further hosts within a minute share one line. */
+  /**
+   * The number of hosts that each get their own log line within a minute. Further hosts share one
+   * line.
+   */
   private static final int MAX_HOSTS = 100;
 
   private static final int MAX_REASON_LENGTH = 500;

@@ -14,12 +14,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of a connection into requests. Its buffer is tiny until the client's first bytes,
- * then small. It grows while the client sends larger requests or many at a time, and shrinks
- * afterwards. For the connection's reading thread, unless a method says otherwise.
+ * Splits the bytes of a connection into length-prefixed requests. Its buffer is tiny until the
+ * client's first bytes arrive, then small. It grows while the client sends large requests or many
+ * at a time, and shrinks afterwards. Only the connection's reading thread may use it, unless a
+ * method says otherwise.
  */
 final class FrameReader {
-  /** Enough for a client's first request. */
+  /**
+   * The size of a new connection's receive buffer, which is enough for a client's first request.
+   */
   private static final int FIRST_BYTES = 128;
 
   /** The shortest request header: API, version, correlation id, length of the client id. */
@@ -28,7 +31,10 @@ final class FrameReader {
   /** Reading ahead grows the buffer to at most this size. Only a longer request needs more. */
   private static final int MAX_READ_AHEAD_BYTES = 256 * 1024;
 
-  /** A client that has sent a large request counts as batching by itself for so many more. */
+  /**
+   * After one large request, a client counts as batching well by itself for this many requests. Its
+   * requests are not left to accumulate in the socket during that time.
+   */
   private static final int BATCHING_FRAMES = 1_000;
 
   private static final int GROWTH = 4;
@@ -47,13 +53,19 @@ final class FrameReader {
   private @Nullable Slab slab;
   private boolean isAuthenticated = true;
 
-  /** The share in which the present request has a place. */
+  /**
+   * The share of memory for unauthenticated clients in which the current request holds a permit, or
+   * null if it holds none.
+   */
   private @Nullable UnauthenticatedShare unauthenticatedShare;
 
   private int frameEnd;
   private int batchingFrames;
 
-  /** Whether the last read took as many bytes as it had room for. */
+  /**
+   * Whether the last socket read filled all the space that it was offered, so that more bytes may
+   * be waiting.
+   */
   private boolean wasFilled;
 
   private int wantedCapacity = FIRST_BYTES;
@@ -72,10 +84,9 @@ final class FrameReader {
   }
 
   /**
-   * Reads from a new connection.
-   *
+   * Creates a reader for a new connection.
    * @param beforeWaiting runs before each wait for the client or for memory
-   * @param ended whether the connection has ended, so that waiting is of no use
+   * @param ended tells whether the connection has ended, which cancels a wait for memory
    */
   FrameReader(
       Connection connection,
@@ -91,10 +102,10 @@ final class FrameReader {
   }
 
   /**
-   * Changes the length of the requests from the next one on.
-   *
-   * @param bare whether they have no header, so that any length down to 0 is right
-   * @param authenticated whether the client has proved its identity
+   * Sets the allowed frame sizes and the client's authentication state, from the next frame on.
+   * @param bare whether frames are raw SASL tokens without a header, so that any length down to 0
+   * is valid
+   * @param authenticated whether the client has authenticated
    */
   void expect(boolean bare, int maxBytes, boolean authenticated) {
     isAuthenticated = authenticated;
@@ -137,8 +148,8 @@ final class FrameReader {
   }
 
   /**
-   * Releases the request. A buffer borrowed for it goes back now, because the next read may wait
-   * for the client for long.
+   * Discards the current request after its handler is done. A buffer that was borrowed for it is
+   * returned now, because the next read may block for a long time.
    */
   void handled() throws IOException {
     bytes.position(frameEnd);
@@ -147,7 +158,10 @@ final class FrameReader {
     frameEnd = bytes.position();
   }
 
-  /** Whether the buffer has all of the next request, and that is one of this API. */
+  /**
+   * Returns whether the next request is already completely in the buffer and belongs to the given
+   * API.
+   */
   boolean hasNext(ApiKeys api) {
     int left = bytes.limit() - frameEnd - Integer.BYTES;
     return left >= Short.BYTES
@@ -156,14 +170,17 @@ final class FrameReader {
   }
 
   /**
-   * Whether all that the client had sent is handled, and one read could take several requests like
-   * the recent ones.
+   * Returns whether everything that the client has sent is handled, and its recent requests are
+   * small enough for one read to fetch several.
    */
   boolean couldReadMoreAtOnce() {
     return !wasFilled && bytes.limit() == frameEnd && batchingFrames == 0;
   }
 
-  /** The buffer with the request, from its position to {@link #frameEnd()}. */
+  /**
+   * Returns the receive buffer. The current request lies between its position and {@link
+   * #frameEnd()}.
+   */
   ByteBuffer bytes() {
     return bytes;
   }
@@ -172,7 +189,7 @@ final class FrameReader {
     return frameEnd;
   }
 
-  /** Gives back the memory. Nothing can be read any more. */
+  /** Releases the receive buffer. No request can be read afterwards. */
   void close() {
     bytes = ByteBuffer.allocate(0);
     frameEnd = 0;
@@ -181,8 +198,9 @@ final class FrameReader {
   }
 
   /**
-   * Ends a wait for memory, after the connection has ended. Hundreds of requests may wait in a
-   * share, so only the end of one of their own connections wakes them. For any thread.
+   * Wakes this reader if it waits for memory, after its connection has ended. Hundreds of
+   * unauthenticated requests may wait for permits, so they are woken only if this reader is among
+   * them. Any thread may call this.
    */
   void wake() {
     UnauthenticatedShare share = awaitedShare;
@@ -198,8 +216,8 @@ final class FrameReader {
   }
 
   /**
-   * The number of the request (the first is 1) that holds a large buffer but has not arrived in
-   * full; -1 if there is none, or if it waits for memory. For any thread.
+   * Returns the sequence number (from 1) of the partly received request that holds a large buffer.
+   * Returns -1 if there is none, or if it is itself waiting for memory. Any thread may call this.
    */
   long frameInWant() {
     return frameInWant;
@@ -223,8 +241,8 @@ final class FrameReader {
   }
 
   /**
-   * Gives back a borrowed large buffer. The bytes after the request fit into a small one, because
-   * {@link #read} has read no more.
+   * Swaps a large buffer that was borrowed for one request for a small buffer. The bytes after that
+   * request always fit, because {@link #read} limits how far it reads ahead.
    */
   private void leaveBorrowed() throws NoMemoryException {
     Slab current = slab;
@@ -257,7 +275,8 @@ final class FrameReader {
       return false;
     }
     if (end == bytes.capacity() && count <= end) {
-      // Before authentication, each larger buffer needs a place in a share.
+      // An unauthenticated client reads ahead only into a small buffer, because a larger one needs
+      // a permit.
       int mostBytes = isAuthenticated ? MAX_READ_AHEAD_BYTES : RequestMemory.SMALL_BYTES;
       wantedCapacity = Math.max(wantedCapacity, Math.min(end * GROWTH, mostBytes));
     }
@@ -267,7 +286,10 @@ final class FrameReader {
     return true;
   }
 
-  /** Called when the buffer is empty: replaces it by a smaller one if it was too large for long. */
+  /**
+   * Resets the empty receive buffer, and replaces it by a smaller one if many reads in a row have
+   * filled at most a quarter of it.
+   */
   private void settle() throws IOException {
     int filled = bytes.limit();
     bytes.clear().limit(0);

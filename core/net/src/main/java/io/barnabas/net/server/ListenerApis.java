@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * accepted yet. Thread-safe.
  */
 final class ListenerApis {
-  /** After this time a client should try another node. */
+  /**
+   * The longest time that a request waits for the node to finish starting. Then its connection is
+   * closed, so that the client tries another node.
+   */
   private static final long MAX_WAIT_NANOS = 10_000_000_000L;
 
   private final World world;
@@ -28,7 +31,10 @@ final class ListenerApis {
   private volatile @Nullable RequestDispatcher all;
   private boolean closed;
 
-  /** See {@link EarlyHandlers}. */
+  /**
+   * The dispatchers for the few APIs that a starting node serves: one for all clients, and one for
+   * clients that have not authenticated yet.
+   */
   record Early(RequestDispatcher always, RequestDispatcher beforeAuthentication) {
     Optional<RequestDispatcher> of(ByteBuffer frame, boolean hasAuthenticated) {
       if (!hasAuthenticated && beforeAuthentication.serves(frame)) {
@@ -39,10 +45,9 @@ final class ListenerApis {
   }
 
   /**
-   * Serves a starting node.
-   *
-   * @param early the few APIs that it can serve already
-   * @param sasl takes the clients' authentications; empty if they need none
+   * Creates the APIs of a listener of a node that is still starting.
+   * @param early the few APIs that the node can serve already
+   * @param sasl authenticates the clients; empty if the listener does not use SASL
    */
   ListenerApis(World world, Early early, Optional<SaslServers> sasl) {
     this.world = world;
@@ -51,23 +56,28 @@ final class ListenerApis {
     monitor = world.threads().newMonitor();
   }
 
-  /** The authentication of a new connection; empty if the listener expects none. */
+  /**
+   * Creates the SASL state for a new connection, or returns empty if the listener does not use
+   * SASL.
+   */
   Optional<Authentication> newAuthentication(ServerResources shared, Consumer<String> failed) {
     return sasl.map(servers ->
         new Authentication(world, servers, shared.longTokens(), shared.refusals(), failed));
   }
 
-  /** Serves all APIs from now on. */
+  /**
+   * Installs the dispatcher for all APIs, and wakes the requests that waited for the node to start.
+   */
   void open(RequestDispatcher everything) {
     monitor.update(() -> all = everything);
   }
 
-  /** Must follow {@link #open}. */
+  /** Wraps each request handler of this listener. Must be called after {@link #open}. */
   void wrap(UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
     open(Objects.requireNonNull(all).wrapped(wrapper));
   }
 
-  /** Ends all waiting. */
+  /** Wakes the requests that wait for the node to start, so that their connections are closed. */
   void close() {
     monitor.update(() -> closed = true);
   }

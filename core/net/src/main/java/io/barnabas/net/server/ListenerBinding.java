@@ -15,12 +15,12 @@ import java.util.Optional;
  */
 public record ListenerBinding(
     String name, InetSocketAddress address, Optional<Network> network, Optional<SaslServers> sasl) {
-  /** A listener without SASL. */
+  /** Describes a listener without SASL. */
   public ListenerBinding(String name, InetSocketAddress address, Optional<Network> network) {
     this(name, address, network, Optional.empty());
   }
 
-  /** A listener on the world's own network, without SASL. */
+  /** Describes a listener without TLS and SASL, on the {@code World}'s network. */
   public ListenerBinding(String name, InetSocketAddress address) {
     this(name, address, Optional.empty());
   }

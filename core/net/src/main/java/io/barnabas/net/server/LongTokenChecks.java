@@ -9,35 +9,44 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Checks long tokens of authentications in turns, each on a platform thread. A token of 500 kB
- * takes a tenth of a second. A virtual thread would keep its carrier thread for so long, and a few
- * clients without authentication could then stop all requests. Thread-safe.
+ * Verifies large SASL tokens one after another, each on a platform thread. A token of 500 kB takes
+ * a tenth of a second. A virtual thread would occupy its carrier thread for that long, and a few
+ * unauthenticated clients could then stall all requests. Thread-safe.
  */
 final class LongTokenChecks {
-  /** A token of this length is checked within a few milliseconds. */
+  /**
+   * Tokens up to this size are verified on the caller's thread, because that takes only a few
+   * milliseconds.
+   */
   static final int SHORT_BYTES = 16 * 1024;
 
   /**
-   * The length of a turn, per byte of the token. A slower check probably waits for an issuer's
-   * keys, so the next one begins beside it.
+   * How long, per byte of its token, a verification blocks the next one. A slower verification is
+   * probably waiting for an issuer's keys, so the next one starts in parallel.
    */
   private static final long TURN_NANOS_PER_BYTE = 500;
 
-  /** The check of one token. Returns the token for the client. */
+  /** The verification of one SASL token. It returns the token to send back to the client. */
   interface Check {
     byte[] run() throws RefusedAuthenticationException;
   }
 
   private final World world;
 
-  /** Each thread that waits here has a request in memory, so their number is bounded. */
+  /**
+   * The fair lock that makes large tokens take turns. Each waiting thread holds a request in
+   * memory, so their number is bounded.
+   */
   private final ReentrantLock turn = new ReentrantLock(true);
 
   LongTokenChecks(World world) {
     this.world = world;
   }
 
-  /** Returns the check's result. A short token is checked on the caller's thread. */
+  /**
+   * Runs the verification of a SASL token and returns its result. A small token is verified on the
+   * caller's thread, and a large one waits its turn for a platform thread.
+   */
   byte[] check(int tokenBytes, Check check) throws RefusedAuthenticationException {
     if (tokenBytes <= SHORT_BYTES) {
       return check.run();
@@ -52,7 +61,10 @@ final class LongTokenChecks {
     }
   }
 
-  /** Returns when the check has ended, or has used up its turn. */
+  /**
+   * Waits for this token's turn and starts its verification on a platform thread. Returns the
+   * future result once the verification has ended or used up its time slice.
+   */
   private CompletableFuture<byte[]> startInTurn(int tokenBytes, Check check) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
     CompletableFuture<Boolean> turnOver = new CompletableFuture<>();

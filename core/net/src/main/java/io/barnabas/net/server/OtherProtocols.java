@@ -23,8 +23,8 @@ final class OtherProtocols {
   private OtherProtocols() {}
 
   /**
-   * The client's mistake; empty if the protocol is unknown.
-   *
+   * Returns an exception that explains the mistake if the client began with TLS, HTTP or the PROXY
+   * protocol. Returns empty if no such protocol is recognised.
    * @param first the client's first four bytes
    */
   static Optional<MalformedRequestException> recognise(int first) {

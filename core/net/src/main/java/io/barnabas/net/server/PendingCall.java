@@ -20,10 +20,14 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call in the response queue, with its state. The queue's monitor guards the fields that change.
+ * One request of a client connection, from its parsing until its response is written. The monitor
+ * of the connection's response queue guards its state.
  */
 final class PendingCall implements Call {
-  /** A response's objects, and the copies of its texts, take so many times its length. */
+  /**
+   * The factor from a response's serialised length to its estimated heap, which includes its
+   * objects and the copies of its strings.
+   */
   private static final int RESPONSE_FACTOR = 3;
 
   private final Session session;
@@ -38,7 +42,10 @@ final class PendingCall implements Call {
   enum State {
     /** The handler has not responded yet. */
     OPEN,
-    /** The handler has responded, or wants the connection closed. */
+    /**
+     * The handler has responded or requested that the connection be closed, and no thread is
+     * writing the response yet.
+     */
     DONE,
     /** A thread is writing the response and owns it. */
     TAKEN,
@@ -56,7 +63,10 @@ final class PendingCall implements Call {
   /** The time at which the call got its response. */
   private long readyNanos;
 
-  /** The request's wait in {@link HeavyRequests}. Set before the handler runs. */
+  /**
+   * How long the request waited for heap in {@link HeavyRequests} before it was parsed. Set before
+   * the handler runs.
+   */
   private long queuedNanos;
 
   /** The length, without records, of a response that was ready when the call was queued; else 0. */
@@ -65,21 +75,36 @@ final class PendingCall implements Call {
   /** The heap that the parsed request takes. Set before the handler runs. */
   private long requestBytes;
 
-  /** Null until {@link #enter}. */
+  /**
+   * The connection's account for the heap of waiting fetches and responses. It is null until {@link
+   * #enter} is called.
+   */
   private WaitingMemory.@Nullable Account memory;
 
-  /** Null if the request does not count while it waits. Set by {@link #enter}. */
+  /**
+   * The heap bound against which this request counts while its handler keeps it, or null if it is
+   * exempt. Set by {@link #enter}.
+   */
   private WaitingMemory.@Nullable Queued queued;
 
-  /** This call's part of the connection's account. One thread at a time has the call. */
+  /**
+   * The heap bytes that this call currently counts in its connection's account. Only one thread at
+   * a time accesses it.
+   */
   private long heldBytes;
 
   private volatile boolean hasLeft;
 
-  /** Null if the client has not authenticated. Set before the handler runs. */
+  /**
+   * The client's row in the table of clients, or null if the client has not authenticated. Set
+   * before the handler runs.
+   */
   private @Nullable TrackedClient tracked;
 
-  /** The longest pause that a quota has asked for. Set before the call's response. */
+  /**
+   * The longest pause that a quota has imposed for this call. Set before the call gets its
+   * response.
+   */
   private long throttleNanos;
 
   PendingCall(
@@ -99,12 +124,15 @@ final class PendingCall implements Call {
     session.counters().received(api, version);
   }
 
-  /** Notes the heap that the parsed request takes. */
+  /** Records the estimated heap of the parsed request. */
   void parsed(long heapBytes) {
     requestBytes = heapBytes;
   }
 
-  /** Begins to count the call. Called before its handler runs. */
+  /**
+   * Starts counting this call against the heap bounds for waiting requests, and records how long it
+   * waited to be parsed. Called before its handler runs.
+   */
   void enter(WaitingMemory.Account account, long waitedNanos) {
     queuedNanos = waitedNanos;
     memory = account;
@@ -114,7 +142,10 @@ final class PendingCall implements Call {
     }
   }
 
-  /** Counts the call in a row of the table of clients. Called before its handler runs. */
+  /**
+   * Sets the row of the table of clients in which this call is recorded. Called before its handler
+   * runs.
+   */
   void trackIn(TrackedClient row) {
     tracked = row;
   }
@@ -124,9 +155,11 @@ final class PendingCall implements Call {
   }
 
   /**
-   * The coordinator counts JoinGroup and SyncGroup itself. These requests can wait for minutes, and
-   * must not keep others out. Nor may clients keep out the requests by which nodes change an ISR,
-   * end a transaction or store acknowledgements; these need ClusterAction.
+   * Returns the heap bound against which this request counts while it waits, or null if it is
+   * exempt. Small requests are exempt, and fetches count in their connection's account. The
+   * coordinator counts JoinGroup and SyncGroup itself, since they can wait for minutes and must not
+   * block other requests. Clients must not be able to block the requests by which nodes change an
+   * ISR, end a transaction or store acknowledgements; those need ClusterAction.
    */
   private WaitingMemory.@Nullable Queued queueOf(WaitingMemory.Account account) {
     return switch (api) {
@@ -138,7 +171,10 @@ final class PendingCall implements Call {
     };
   }
 
-  /** Notes that the handler is done with the request. */
+  /**
+   * Stops counting the request against the heap bound for queued requests, because its handler is
+   * done with it.
+   */
   private void leave() {
     if (queued != null) {
       hasLeft = true;
@@ -146,7 +182,10 @@ final class PendingCall implements Call {
     }
   }
 
-  /** Counts the response in place of the request; 0 once it is written. */
+  /**
+   * Counts the heap of a response of this length in the connection's account, in place of the
+   * request. Called with 0 once the response is written.
+   */
   void holdResponse(int length) {
     hold((long) RESPONSE_FACTOR * length);
   }
@@ -159,12 +198,18 @@ final class PendingCall implements Call {
     }
   }
 
-  /** Notes that another node fetches for its replicas. */
+  /**
+   * Marks this call as a follower's Fetch, whose times are counted separately from those of
+   * consumers.
+   */
   void setOfFollower() {
     isOfFollower = true;
   }
 
-  /** Notes that the handler has returned. A long request without a response is queued now. */
+  /**
+   * Records that the handler has returned. A large request that has no response yet counts against
+   * the heap bound for queued requests from now on.
+   */
   void handled() {
     handledNanos = session.counters().nanoTime();
     if (queued != null && !hasLeft) {
@@ -182,7 +227,10 @@ final class PendingCall implements Call {
     return state;
   }
 
-  /** From OPEN to DONE or TAKEN, with the handler's response, its reason to close, or neither. */
+  /**
+   * Moves the call from OPEN to DONE or TAKEN. Stores the handler's response and its reason for
+   * closing the connection, either of which may be null.
+   */
   void ready(State next, @Nullable ApiMessage message, @Nullable String reasonToClose) {
     state = next;
     response = message;
@@ -197,7 +245,10 @@ final class PendingCall implements Call {
     readyNanos = session.counters().nanoTime();
   }
 
-  /** From DONE to TAKEN. Returns false, and changes nothing, in any other state. */
+  /**
+   * Claims the response for writing by moving the call from DONE to TAKEN. Returns false, and
+   * changes nothing, in any other state.
+   */
   boolean take() {
     boolean isDone = state == State.DONE;
     if (isDone) {
@@ -206,12 +257,18 @@ final class PendingCall implements Call {
     return isDone;
   }
 
-  /** To DROPPED. The disconnect callback stays, for the thread that ends the connection. */
+  /**
+   * Moves the call to DROPPED but keeps its disconnect callback, which the thread that closes the
+   * connection runs.
+   */
   void markDropped() {
     state = State.DROPPED;
   }
 
-  /** To DROPPED. Adds the disconnect callback, if there is one, to the actions. */
+  /**
+   * Moves the call to DROPPED, and adds its disconnect callback, if any, to the list for the caller
+   * to run.
+   */
   void drop(List<Runnable> actions) {
     state = State.DROPPED;
     onDrain = null;
@@ -221,7 +278,10 @@ final class PendingCall implements Call {
     }
   }
 
-  /** Keeps a disconnect callback. Returns whether the caller must run it at once instead. */
+  /**
+   * Registers the callback for a disconnect before the response. Returns true if the connection has
+   * already ended, so that the caller must run the callback at once.
+   */
   boolean awaitDisconnect(Runnable action, boolean hasEnded) {
     if (onDisconnect != null) {
       throw new IllegalStateException("a second action for " + this);
@@ -232,7 +292,10 @@ final class PendingCall implements Call {
     return hasEnded || state == State.DROPPED;
   }
 
-  /** Keeps a drain callback. Returns whether the caller must run it at once instead. */
+  /**
+   * Registers the callback for a node shutdown before the response. Returns true if the shutdown
+   * has already begun, so that the caller must run the callback at once.
+   */
   boolean awaitDrain(Runnable action, boolean hasEnded, boolean isDraining) {
     if (onDrain != null) {
       throw new IllegalStateException("a second action for " + this);
@@ -244,7 +307,9 @@ final class PendingCall implements Call {
     return isWaiting && isDraining;
   }
 
-  /** Moves the drain callback, if there is one, to the actions. */
+  /**
+   * Removes the call's shutdown callback, if any, and adds it to the list for the caller to run.
+   */
   void takeDrainAction(List<Runnable> actions) {
     if (onDrain != null) {
       actions.add(onDrain);
@@ -258,7 +323,10 @@ final class PendingCall implements Call {
 
   // --- the response; for the one thread that has the call
 
-  /** Counts a response that must wait for its turn. It may be much larger than its request. */
+  /**
+   * Computes the size of a response that must wait behind earlier ones, and counts its heap in the
+   * connection's account. It may be much larger than its request.
+   */
   void weighResponse() {
     MessageSizeAccumulator size = new MessageSizeAccumulator();
     Objects.requireNonNull(response).addSize(size, new ObjectSerializationCache(), version);
@@ -281,13 +349,17 @@ final class PendingCall implements Call {
     } finally {
       releaseRecords();
     }
-    // A response that stays in the buffer takes no time worth a reading of the clock.
+    // If the response only went into the buffer, sending took too little time to be worth reading
+    // the clock.
     track(
         beganNanos,
         writer.writesSeen() == writesBefore ? beganNanos : session.counters().nanoTime());
   }
 
-  /** The wait behind earlier responses counts as a wait for what those have waited for. */
+  /**
+   * Records the request and its times in the client's row of the table of clients. Time spent
+   * behind earlier responses counts as waiting time of this request.
+   */
   private void track(long beganNanos, long sentNanos) {
     if (tracked == null) {
       return;
@@ -320,9 +392,9 @@ final class PendingCall implements Call {
   }
 
   /**
-   * Counts the request's time and the response's errors, right before the response is written.
-   *
-   * @return the time
+   * Updates the metrics for the request's times and the response's errors, right before the
+   * response is written.
+   * @return the current time in nanoseconds
    */
   private long responded() {
     long nowNanos =
@@ -423,7 +495,8 @@ final class PendingCall implements Call {
 
   @Override
   public void onDisconnect(Runnable action) {
-    // A handler that hears of the disconnect need not respond.
+    // The request's heap is released first, because a handler that is notified of the disconnect
+    // need not respond.
     session
         .responses()
         .onDisconnect(

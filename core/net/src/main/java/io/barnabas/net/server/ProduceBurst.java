@@ -8,12 +8,16 @@ import java.util.function.Consumer;
 
 /**
  * The Produce requests that a connection has read together. They share one fsync and one round of
- * replication, whose CPU cost hardly depends on their size. For the connection's reading thread.
- *
- * <p>A burst is what happens to have arrived, unless {@link Gathering} has the next requests wait.
+ * replication, whose CPU cost hardly depends on their size. Only the connection's reading thread
+ * may use it.
+ * <p>A burst consists of the requests that happen to have arrived, unless {@link Gathering} pauses
+ * reading so that more accumulate.
  */
 final class ProduceBurst {
-  /** A round that takes longer is held up by a fault, and other partitions must not wait for it. */
+  /**
+   * The longest time that reading waits for a burst's responses. A slower round of replication is
+   * delayed by a fault, and other partitions must not wait for it.
+   */
   private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
   private final Clock clock;
@@ -26,9 +30,8 @@ final class ProduceBurst {
   private boolean isReplicated;
 
   /**
-   * Has no requests yet.
-   *
-   * @param runner runs all actions, even if one fails
+   * Creates an empty burst.
+   * @param runner runs all actions of a list, even if one fails
    */
   ProduceBurst(
       Clock clock, ResponseQueue responses, ReadPauses pauses, Consumer<List<Runnable>> runner) {
@@ -38,10 +41,14 @@ final class ProduceBurst {
     this.runner = runner;
   }
 
-  /** See {@link io.barnabas.net.Call#afterBurst}. */
+  /**
+   * Defers an action, such as starting a flush, until all Produce requests that arrived together
+   * are handled. Runs the deferred actions early if there are too many.
+   */
   void add(Runnable action) {
     actions.add(action);
-    // Requests with acks=0 never fill the queue of responses.
+    // Requests with acks=0 never fill the response queue, so the number of deferred actions needs
+    // its own limit.
     if (actions.size() >= ResponseQueue.MAX_WAITING) {
       end();
     }
@@ -51,7 +58,10 @@ final class ProduceBurst {
     bytes += requestBytes;
   }
 
-  /** See {@link io.barnabas.net.Call#awaitsFollowers}. */
+  /**
+   * Records that a response in this burst waits for replication, so that letting the next requests
+   * accumulate may help.
+   */
   void awaitsFollowers() {
     isReplicated = true;
   }
@@ -64,7 +74,10 @@ final class ProduceBurst {
     return !actions.isEmpty();
   }
 
-  /** Runs the actions. Must come before the thread waits for a request or a response, or ends. */
+  /**
+   * Runs the actions that the burst's handlers have deferred. The reading thread must call this
+   * before it waits for a request or a response, and before it ends.
+   */
   void end() {
     if (isOpen()) {
       runner.accept(actions);
@@ -72,7 +85,10 @@ final class ProduceBurst {
     }
   }
 
-  /** Waits after {@link #end}, if a larger next burst is worth that. */
+  /**
+   * Pauses reading after a burst has ended, if letting the next Produce requests accumulate is
+   * expected to raise the throughput.
+   */
   void letNextGather() {
     long beganNanos = clock.nanoTime();
     boolean isDue = gathering.isDue(responses.countIfOnlyProduce(), bytes, beganNanos);

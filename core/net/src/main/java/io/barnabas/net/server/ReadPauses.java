@@ -5,12 +5,18 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.util.concurrent.CompletionStage;
 
-/** The reasons for which a connection is not read: unfinished stages and pauses. Thread-safe. */
+/**
+ * Tracks why reading from a connection is suspended: a handler still uses a request's bytes, or a
+ * timed pause such as a quota's is running. Thread-safe.
+ */
 final class ReadPauses {
   private final World world;
   private final Monitor monitor;
 
-  /** Whether there is any such reason. Written under the monitor. */
+  /**
+   * Whether reading is suspended, by a timed pause or because a request's bytes are in use. Written
+   * under the monitor.
+   */
   private volatile boolean held;
 
   /** Whether the bytes of a request are still in use. Written under the monitor. */
@@ -27,7 +33,10 @@ final class ReadPauses {
     monitor = world.threads().newMonitor();
   }
 
-  /** See {@link Call#holdUntil}. */
+  /**
+   * Suspends reading from the connection, and keeps the current request's bytes valid, until the
+   * given stage completes.
+   */
   void until(CompletionStage<?> done) {
     change(1);
     var _ = done.whenComplete((result, failure) -> change(-1));
@@ -45,7 +54,10 @@ final class ReadPauses {
     }
   }
 
-  /** See {@link Call#holdFor}. */
+  /**
+   * Suspends reading from the connection for the given time, unless a longer pause is already
+   * running.
+   */
   void forNanos(long nanos) {
     long until = world.clock().nanoTime() + nanos;
     monitor.lock();
@@ -62,14 +74,17 @@ final class ReadPauses {
   }
 
   /**
-   * Whether the reading thread has to wait. Cheap, because that thread calls it before and after
+   * Returns whether reading is suspended. It takes no lock, because the reading thread calls it for
    * each request.
    */
   boolean isHeld() {
     return held;
   }
 
-  /** Whether a request's bytes must stay as they are. */
+  /**
+   * Returns whether a handler still uses a request's bytes, so that the receive buffer must not be
+   * overwritten.
+   */
   boolean areBytesInUse() {
     return bytesInUse;
   }
@@ -108,7 +123,9 @@ final class ReadPauses {
     return pausing;
   }
 
-  /** Ends the current pause and all later ones, because the connection is about to end. */
+  /**
+   * Cancels the current timed pause and all later ones, because the connection is about to close.
+   */
   void endPauses() {
     monitor.update(() -> ending = true);
   }

@@ -46,7 +46,10 @@ final class RequestCounters {
     return highest;
   }
 
-  /** The times of one kind of requests. */
+  /**
+   * The latency metrics of one kind of request: the total time, and its local, remote and response
+   * queue parts.
+   */
   private static final class Times {
     private final Durations all;
     private final Durations local;
@@ -88,7 +91,8 @@ final class RequestCounters {
   private OfApi of(ApiKeys api) {
     OfApi known = all.get(api.id);
     if (known == null) {
-      // Two threads may both make this object; it refers to the same counters.
+      // Two threads may both create this object. That is harmless, because both refer to the same
+      // counters.
       known = new OfApi(world.counters(), api);
       all.set(api.id, known);
     }
@@ -112,11 +116,10 @@ final class RequestCounters {
   }
 
   /**
-   * Counts the time of a request whose response is about to be sent.
-   *
+   * Adds the times of a request, whose response is about to be sent, to the latency metrics.
    * @param handledNanos when the handler returned; {@code receivedNanos} if it has not yet
    * @param readyNanos when the handler gave the response
-   * @return the time
+   * @return the current time in nanoseconds
    */
   long responded(
       ApiKeys api, boolean isOfFollower, long receivedNanos, long handledNanos, long readyNanos) {

@@ -41,7 +41,10 @@ final class RequestDispatcher {
     return new RequestDispatcher(handlers.values().stream().map(wrapper).toList());
   }
 
-  /** Safe: each handler gets only messages that its own API has made. */
+  /**
+   * Casts a handler so that it accepts any message. This is safe, because each handler only gets
+   * messages that were parsed for its own API.
+   */
   @SuppressWarnings("unchecked")
   private static ApiHandler<ApiMessage> anyRequest(ApiHandler<?> handler) {
     return (ApiHandler<ApiMessage>) handler;

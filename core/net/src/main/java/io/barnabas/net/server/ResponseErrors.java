@@ -31,7 +31,10 @@ import org.apache.kafka.common.protocol.Message;
 final class ResponseErrors {
   private static final Set<String> CODES = Set.of("errorCode", "partitionErrorCode");
 
-  /** Steps of the protocol, which healthy clients get, too. */
+  /**
+   * Errors that are normal steps of a protocol, which healthy clients get too. They are not
+   * recorded as a client's refusals.
+   */
   private static final Set<Errors> ROUTINE =
       Set.of(
           Errors.MEMBER_ID_REQUIRED, Errors.REBALANCE_IN_PROGRESS, Errors.CONCURRENT_TRANSACTIONS);
@@ -100,7 +103,7 @@ final class ResponseErrors {
   private void countOfParts(Collection<?> parts, ClientActivity client) {
     for (Object each : parts) {
       if (!(each instanceof Message part)) {
-        // A list of numbers or texts has no codes.
+        // A list of numbers or strings contains no error codes.
         return;
       }
       countWithin(part, client);
@@ -117,7 +120,10 @@ final class ResponseErrors {
     }
   }
 
-  /** Notes the topic's own error, or the first one of its partitions. */
+  /**
+   * Records a topic's error in a Metadata response as a refusal of the client. If the topic has no
+   * error, records the first error of its partitions.
+   */
   private void noteTopic(MetadataResponseTopic topic, ClientActivity client) {
     if (topic.errorCode() != 0) {
       RefusedRequest refused = RefusedRequest.of(api, Errors.forCode(topic.errorCode()));

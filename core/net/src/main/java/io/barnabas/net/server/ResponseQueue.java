@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ResponseQueue {
-  /** The most calls in the queue. The connection is not read while it is full. */
+  /**
+   * The maximum number of calls in the response queue. The connection is not read while the queue
+   * is full.
+   */
   static final int MAX_WAITING = 32;
 
   /**
@@ -66,21 +69,31 @@ final class ResponseQueue {
     void startWriter();
 
     /**
-     * Counts a foreign thread that is about to write a response. Called under this queue's lock,
-     * before the connection ends.
+     * Registers that a handler's own thread is about to write a response, so that the connection
+     * keeps its buffers until that thread is done. Called under the queue's lock, before the
+     * connection has ended.
      */
     void guestComes();
 
-    /** Has the foreign thread write the response, then counts it out. */
+    /**
+     * Writes the call's response on the current thread, which belongs to the handler, and then
+     * unregisters that thread from the connection.
+     */
     void guestWrites(PendingCall call);
 
-    /** Called on the reading thread, before it waits for space in the queue. */
+    /**
+     * Called on the reading thread when the response queue is full, before that thread waits for
+     * space.
+     */
     void full();
 
     /** Called after {@link #drain} when the queue has become empty. */
     void drained();
 
-    /** Runs callbacks of handlers. Called without locks. */
+    /**
+     * Runs callbacks that handlers have registered, and logs their failures. Called without holding
+     * locks.
+     */
     void tell(List<Runnable> actions);
   }
 
@@ -92,7 +105,10 @@ final class ResponseQueue {
 
   // --- any thread
 
-  /** Stores the response of a call; see {@link Call}. */
+  /**
+   * Stores a handler's response, or its reason to close the connection, and wakes the writing
+   * thread if this is the oldest call. Discards the response if the connection has ended.
+   */
   void done(PendingCall call, @Nullable ApiMessage response, @Nullable String closeReason) {
     monitor.lock();
     try {
@@ -113,12 +129,16 @@ final class ResponseQueue {
     ResponseRecords.close(response);
   }
 
-  /** See {@link Call#respondHere}. */
+  /**
+   * Writes the response on the calling thread if its call is the oldest and the writing thread is
+   * idle. Otherwise leaves the response to the connection's own threads.
+   */
   void respondHere(PendingCall call, ApiMessage response) {
     boolean here;
     monitor.lock();
     try {
-      // The writing thread sleeps, and cannot wake before this call, the oldest, is done.
+      // The writing thread is idle and cannot proceed before this call, the oldest, is done. So
+      // this thread may use the writer.
       here = waited && !ended && call.state() == State.OPEN && queue.peek() == call;
       if (here) {
         call.ready(State.TAKEN, response, null);
@@ -134,14 +154,20 @@ final class ResponseQueue {
     }
   }
 
-  /** Writes the oldest response on a foreign thread, which {@link Owner#guestComes} has counted. */
+  /**
+   * Writes and flushes the oldest response on a handler's own thread, and removes its call from the
+   * queue. That thread must have been registered with {@link Owner#guestComes}.
+   */
   void writeAsGuest(PendingCall call) throws IOException {
     call.writeTo(writer);
     writer.flush();
     finished(new ArrayList<>(List.of(call)));
   }
 
-  /** See {@link Call#onDisconnect}. */
+  /**
+   * Registers an action to run if the connection closes before the call has a response. Runs it at
+   * once if the connection is already closed.
+   */
   void onDisconnect(PendingCall call, Runnable action) {
     monitor.lock();
     try {
@@ -154,7 +180,10 @@ final class ResponseQueue {
     action.run();
   }
 
-  /** See {@link Call#onDrain}. */
+  /**
+   * Registers an action to run if the node begins to shut down before the call has a response. Runs
+   * it at once if the shutdown has already begun.
+   */
   void onDrain(PendingCall call, Runnable action) {
     monitor.lock();
     try {
@@ -167,7 +196,10 @@ final class ResponseQueue {
     action.run();
   }
 
-  /** Counts an unsent response that pins a file in the one cache of tiered storage. */
+  /**
+   * Counts an unsent response that keeps the given file pinned in the node's cache of tiered
+   * storage.
+   */
   void pin(MemoryFile file) {
     lastPinned = file;
     pinning.incrementAndGet();
@@ -177,7 +209,10 @@ final class ResponseQueue {
     pinning.decrementAndGet();
   }
 
-  /** The number of writes so far if such a response keeps downloads waiting, or else -1. */
+  /**
+   * Returns the number of socket writes so far if an unsent response pins a file in the cache of
+   * tiered storage while downloads wait for space. Otherwise returns -1.
+   */
   long writesWhilePinning() {
     MemoryFile file = lastPinned;
     return file != null && pinning.get() > 0 && file.isCacheScarce() ? writer.writesSeen() : -1;
@@ -187,7 +222,10 @@ final class ResponseQueue {
     return ended;
   }
 
-  /** Whether the oldest call is pending, so that the client waits for this node. */
+  /**
+   * Returns whether the oldest call still has no response from its handler, so that the client is
+   * waiting for this node.
+   */
   boolean isOwing() {
     monitor.lock();
     try {
@@ -203,7 +241,7 @@ final class ResponseQueue {
     return count(_ -> true);
   }
 
-  /** The number of calls in the queue that are in one of some states. */
+  /** Returns the number of queued calls that match the predicate. */
   int count(Predicate<PendingCall> which) {
     monitor.lock();
     try {
@@ -214,8 +252,8 @@ final class ResponseQueue {
   }
 
   /**
-   * Begins the end of the connection: runs the drain callbacks of all queued calls, and of each
-   * call that is queued later.
+   * Begins a graceful shutdown of the connection: runs the drain callbacks of all queued calls, and
+   * of each call that is queued later.
    */
   void drain() {
     List<Runnable> actions = new ArrayList<>();
@@ -262,9 +300,9 @@ final class ResponseQueue {
   // --- the reading thread
 
   /**
-   * Takes a call whose handler has returned. Writes its response if that is ready and the queue is
-   * empty; queues the call otherwise. Returns when the queue has space for the next call. If the
-   * connection has ended or breaks, the call's disconnect callback runs, as in {@link #end}.
+   * Accepts a call whose handler has returned. Writes its response if that is ready and the queue
+   * is empty, and otherwise queues the call. Blocks until the queue has space for the next call. If
+   * the connection has ended or breaks, runs the call's disconnect callback.
    */
   void handled(PendingCall call) throws IOException, CloseException {
     if (takeDirect(call)) {
@@ -393,7 +431,10 @@ final class ResponseQueue {
     }
   }
 
-  /** The same with a deadline. Returns whether the queue is empty. */
+  /**
+   * Waits until all queued responses are sent or the deadline passes. Returns whether the queue is
+   * empty.
+   */
   boolean awaitEmpty(long deadlineNanos) {
     monitor.lock();
     try {
@@ -404,7 +445,7 @@ final class ResponseQueue {
     }
   }
 
-  /** The number of calls if all of them are Produce requests, else 0. */
+  /** Returns the number of queued calls if all of them are Produce requests, and otherwise 0. */
   int countIfOnlyProduce() {
     monitor.lock();
     try {

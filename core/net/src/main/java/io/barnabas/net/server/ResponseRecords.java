@@ -33,7 +33,10 @@ public final class ResponseRecords {
     }
   }
 
-  /** One of the files that a response keeps in the cache of tiered storage until it is closed. */
+  /**
+   * Returns one of the files that the response keeps pinned in the cache of tiered storage, or
+   * empty if it pins none.
+   */
   static Optional<MemoryFile> pinnedFile(@Nullable ApiMessage response) {
     Optional<MemoryFile> found = Optional.empty();
     if (response instanceof FetchResponseData fetch) {

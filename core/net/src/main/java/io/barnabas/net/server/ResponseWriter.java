@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * a time.
  */
 final class ResponseWriter implements Writable {
-  /** Most responses are smaller. On the heap, because every connection keeps this buffer. */
+  /**
+   * The size of the initial write buffer, into which most responses fit. It is on the heap, because
+   * every connection keeps it.
+   */
   private static final int FIRST_BYTES = 512;
 
   private static final int BUFFER_BYTES = 16 * 1024;
@@ -42,7 +45,10 @@ final class ResponseWriter implements Writable {
   private final Connection connection;
   private final SlabPool pool;
 
-  /** The measured responses whose last bytes are in the buffer. */
+  /**
+   * The latency samples of responses whose last bytes are still in the write buffer. They are
+   * completed when it is flushed.
+   */
   private final List<SampledTimes.Sample> unsent = new ArrayList<>(0);
 
   private @Nullable ByteBuffer first;
@@ -105,7 +111,7 @@ final class ResponseWriter implements Writable {
     return out.position();
   }
 
-  /** Sends the buffer's bytes and gives back its memory. */
+  /** Sends the buffered bytes to the client, and returns a pooled buffer to the pool. */
   void flush() throws IOException {
     if (out.position() > 0) {
       flushWith();
@@ -113,7 +119,7 @@ final class ResponseWriter implements Writable {
     release();
   }
 
-  /** Drops the buffer's bytes and gives back its memory. */
+  /** Discards the buffered bytes without sending them, and returns a pooled buffer to the pool. */
   void release() {
     Slab old = slab;
     slab = null;

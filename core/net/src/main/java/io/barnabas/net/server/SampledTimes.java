@@ -20,12 +20,18 @@ final class SampledTimes {
   /** The least time between two samples of one kind of requests. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** Stands for the time of the first sample. */
+  /**
+   * A special due time that means that no sample was taken yet, so that the first is due
+   * immediately.
+   */
   private static final long AT_ONCE = Long.MIN_VALUE;
 
   private final World world;
 
-  /** By API number, each made with its API's first response. */
+  /**
+   * The sampled metrics of each API, indexed by API key. An entry is created with its API's first
+   * response.
+   */
   private final AtomicReferenceArray<Kind> byApi;
 
   private final Kind ofConsumers;
@@ -42,7 +48,10 @@ final class SampledTimes {
     private final Durations queued;
     private final Durations sent;
 
-    /** Two threads may both find that a sample is due, and take two. */
+    /**
+     * The earliest time for the next sample of this kind of request. Updates are not atomic, so two
+     * threads may both take a sample.
+     */
     private volatile long dueNanos = AT_ONCE;
 
     Kind(World world, String name) {
@@ -56,7 +65,7 @@ final class SampledTimes {
     }
   }
 
-  /** A response that is being sent. */
+  /** The running measurement of how long one response takes to send. */
   static final class Sample {
     private final Clock clock;
     private final Kind kind;
@@ -101,7 +110,8 @@ final class SampledTimes {
   private Kind of(ApiKeys api) {
     Kind known = byApi.get(api.id);
     if (known == null) {
-      // Two threads may both make this object; it refers to the same counters.
+      // Two threads may both create this object. That is harmless, because both refer to the same
+      // counters.
       known = new Kind(world, api.name);
       byApi.set(api.id, known);
     }

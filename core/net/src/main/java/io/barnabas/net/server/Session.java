@@ -19,17 +19,20 @@ record Session(
     Admission admission,
     RequestCounters counters) {
 
-  /** The same session with the client's proven identity. */
+  /** Returns a copy of this session whose client has the given authenticated principal. */
   Session as(KafkaPrincipal principal) {
     return new Session(client.as(principal), responses, holds, burst, admission, counters);
   }
 
-  /** The same session after the client has given its id. */
+  /**
+   * Returns a copy of this session whose client has the browser address from the client id, if that
+   * id is the web console's.
+   */
   Session named(String clientId) {
     return new Session(client.named(clientId), responses, holds, burst, admission, counters);
   }
 
-  /** The same session after the client has named its library. */
+  /** Returns a copy of this session whose client has the given library name and version. */
   Session with(ClientSoftware software) {
     return new Session(client.with(software), responses, holds, burst, admission, counters);
   }

@@ -27,8 +27,9 @@ final class ExpiryCheck {
   private static final long REPEAT_MS = Duration.ofDays(1).toMillis();
 
   /**
-   * A short-lived certificate gets a fifth of its lifetime as notice. Automatic renewals come
-   * earlier, usually with a third left, so a warning means that one has failed.
+   * The expiry warning starts when the remaining time is below the certificate's lifetime divided
+   * by this number, but at most 14 days before. Automatic renewals usually happen with a third
+   * left, so a warning means that one has failed.
    */
   private static final int LIFETIMES_PER_NOTICE = 5;
 
@@ -91,7 +92,10 @@ final class ExpiryCheck {
         Instant.ofEpochMilli(expiry.expiresMs()));
   }
 
-  /** The chain of each key, and the authority that signed it if the trust store has that. */
+  /**
+   * Returns the certificates whose expiry matters: the chain of each private key, and the authority
+   * that signed the chain if the trust store has it.
+   */
   private static List<X509Certificate> certificates(TlsEngines inUse) {
     List<X509Certificate> all = new ArrayList<>();
     try {
@@ -108,7 +112,10 @@ final class ExpiryCheck {
     return all;
   }
 
-  /** During the renewal of an authority the store has both certificates, and the newer counts. */
+  /**
+   * Returns the trusted certificate of the authority that signed the given certificate. If the
+   * store has several, as during the authority's renewal, returns the one that expires last.
+   */
   private static Optional<X509Certificate> issuer(X509Certificate signed, KeyStore trusted)
       throws KeyStoreException {
     List<X509Certificate> issuers = new ArrayList<>();

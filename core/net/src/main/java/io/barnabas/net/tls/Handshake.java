@@ -50,7 +50,8 @@ final class Handshake {
         throw new TlsException("no TLS with it: " + reason(e), e, reader.beganWithZero());
       }
     } catch (IOException e) {
-      // Otherwise the time limit closed the connection, which is reported below.
+      // Rethrow only if the handshake was still registered. Otherwise its time limit closed the
+      // connection, which is reported below.
       if (all.end(stream)) {
         throw e;
       }
@@ -58,14 +59,18 @@ final class Handshake {
       all.end(stream);
     }
     if (!inTime) {
-      // Without the limit, which differs in each attempt: a repeated reason is logged only once.
+      // The message omits the time limit, which differs in each attempt, so that a repeated failure
+      // is logged only once.
       throw new TlsException(
           "no TLS with it: its part of the handshake did not come in time, or too many others began"
               + " one");
     }
   }
 
-  /** For an expired certificate, the JDK's own message says only that a validity check failed. */
+  /**
+   * Returns the reason for a failed handshake, for the log. It names an expired certificate
+   * explicitly, because the JDK's message says only that a validity check failed.
+   */
   private static String reason(SSLException failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateExpiredException) {
@@ -89,7 +94,10 @@ final class Handshake {
     }
   }
 
-  /** Runs the engine's computations on this thread, because each connection has its own. */
+  /**
+   * Runs the TLS engine's delegated tasks on the current thread. That blocks no other connection,
+   * because each has its own thread.
+   */
   static void runTasks(SSLEngine engine) {
     if (engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK) {
       for (Runnable task = engine.getDelegatedTask();
@@ -122,7 +130,10 @@ final class Handshake {
     }
   }
 
-  /** Sends the peer the reason for the failure, within the handshake's time limit. */
+  /**
+   * Tries to send the peer the TLS alert that says why the handshake failed, within the handshake's
+   * time limit.
+   */
   private void sayWhy() {
     try {
       if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {

@@ -21,9 +21,8 @@ final class Handshakes {
   private final Map<Connection, Clock.Timer> underWay = new LinkedHashMap<>();
 
   /**
-   * Has no handshakes yet.
-   *
-   * @param limit the most handshakes at a time, at least 1
+   * Creates an empty registry of TLS handshakes.
+   * @param limit the maximum number of concurrent handshakes, at least 1
    */
   Handshakes(World world, int limit) {
     this.world = world;
@@ -64,9 +63,8 @@ final class Handshakes {
   }
 
   /**
-   * Removes a handshake that has ended.
-   *
-   * @return false if it was given up before
+   * Unregisters a handshake that has ended, and cancels its timer.
+   * @return false if it was already unregistered, for example after a timeout
    */
   boolean end(Connection stream) {
     return forget(stream);

@@ -41,7 +41,8 @@ final class KeyPairs {
       return false;
     }
     String algorithm = SIGNATURES.get(key.getAlgorithm());
-    // TLS signs with no other kind of key, so it never chooses this entry.
+    // TLS does not sign with other kinds of keys, so it never uses such an entry and no check is
+    // needed.
     return algorithm == null || verifies(algorithm, key, certified);
   }
 

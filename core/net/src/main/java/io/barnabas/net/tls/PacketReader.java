@@ -12,7 +12,10 @@ import javax.net.ssl.SSLException;
 final class PacketReader {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  /** Clients that send little have packets below this size. */
+  /**
+   * The size of the receive buffer while a peer sends little. The TLS packets of such peers are
+   * smaller than this.
+   */
   private static final int SMALL_BYTES = 512;
 
   private static final int HEAD_BYTES = 5;
@@ -28,7 +31,10 @@ final class PacketReader {
   /** Decrypted bytes that no caller has read yet, from the position to the limit. */
   private ByteBuffer opened = NOTHING;
 
-  /** The length of the last read, or of the last packet if that is longer. */
+  /**
+   * The number of bytes of the last socket read, or of the last packet if that is longer. It
+   * decides whether a small buffer is enough.
+   */
   private int lastBytes;
 
   private boolean untouched = true;
@@ -77,7 +83,10 @@ final class PacketReader {
     }
   }
 
-  /** Reads decrypted bytes, as {@link Connection#read} specifies. */
+  /**
+   * Reads decrypted bytes into the target, and blocks until at least one is available. Returns
+   * their number, or -1 at the end of the stream.
+   */
   int read(ByteBuffer target) throws IOException {
     int begin = target.position();
     take(target);
@@ -110,8 +119,8 @@ final class PacketReader {
   }
 
   /**
-   * The length of the next packet if all of it has arrived. Otherwise the buffer size that it
-   * needs, negated.
+   * Returns the length of the next TLS packet if all of it has arrived. Otherwise returns the
+   * buffer size that the packet needs, negated.
    */
   private int lengthOfNext() throws TlsException {
     if (packets.remaining() < HEAD_BYTES) {
@@ -165,8 +174,8 @@ final class PacketReader {
   }
 
   /**
-   * Reads more bytes.
-   *
+   * Reads more encrypted bytes from the socket into the packet buffer. Returns false at the end of
+   * the stream.
    * @param room the smallest capacity that the buffer must have
    */
   private boolean fill(int room) throws IOException {
@@ -186,7 +195,10 @@ final class PacketReader {
     return lastBytes > 0;
   }
 
-  /** The received bytes in a buffer of this capacity. */
+  /**
+   * Returns a buffer of the given capacity with the received bytes that are not decrypted yet.
+   * Reuses the current buffer if it has that capacity.
+   */
   private ByteBuffer sized(int capacity) {
     return packets.capacity() == capacity
         ? packets

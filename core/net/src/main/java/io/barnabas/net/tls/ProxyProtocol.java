@@ -10,10 +10,10 @@ public final class ProxyProtocol {
       "it began with a header of the PROXY protocol, which is not supported: turn that off in the"
           + " load balancer";
 
-  /** The letters "PROX". */
+  /** The first four bytes of a PROXY protocol header of version 1: the letters "PROX". */
   private static final int VERSION_1_START = 0x50524f58;
 
-  /** CR, LF, CR, LF. */
+  /** The first four bytes of a PROXY protocol header of version 2: CR, LF, CR, LF. */
   private static final int VERSION_2_START = 0x0d0a0d0a;
 
   private ProxyProtocol() {}

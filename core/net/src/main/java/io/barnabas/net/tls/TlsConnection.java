@@ -90,7 +90,10 @@ public final class TlsConnection extends ForwardingConnection {
     }
   }
 
-  /** The peer's certificate and its issuers; none if it has shown none. After the handshake. */
+  /**
+   * Returns the peer's certificate chain, or an empty list if it presented none. Valid after the
+   * handshake.
+   */
   public List<X509Certificate> certificates() {
     try {
       return Arrays.stream(engine.getSession().getPeerCertificates())
@@ -134,8 +137,9 @@ public final class TlsConnection extends ForwardingConnection {
         if (file.read(piece, position + done) <= 0) {
           throw new EOFException("the file ends before position " + (position + count));
         }
-        // With TLS 1.3 the JDK takes 17 bytes less than a packet may carry. The next piece begins
-        // with them, because a packet of their own would double the number of writes.
+        // With TLS 1.3 the JDK encrypts 17 bytes less than a packet may carry. The next piece
+        // begins with those bytes, because a separate packet for them would double the number of
+        // writes.
         sendSome(new ByteBuffer[] {piece.flip()}, 0, packet.clear());
         done += piece.position();
       }

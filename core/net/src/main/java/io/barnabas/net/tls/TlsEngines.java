@@ -28,8 +28,8 @@ public final class TlsEngines {
   }
 
   /**
-   * Reads the files that the settings name.
-   *
+   * Loads the key store and trust store that the settings name, and checks that each private key
+   * matches its certificate.
    * @throws TlsException if a file cannot be used; the message names the listener
    */
   public static TlsEngines load(TlsSettings settings) throws TlsException {
@@ -49,7 +49,7 @@ public final class TlsEngines {
     return new TlsEngines(factory, settings);
   }
 
-  /** Whether a file has changed since it was read. */
+  /** Returns whether the file of the key store or trust store has changed since it was loaded. */
   boolean isOutdated() {
     return factory.shouldBeRebuilt(settings.configs());
   }
@@ -71,17 +71,20 @@ public final class TlsEngines {
     return (outer.contains(inner) ? outer : "%s: %s".formatted(outer, inner)) + advice;
   }
 
-  /** An engine for a client that connects to this node. */
+  /** Creates the server-side TLS engine for a connection that this node has accepted. */
   SSLEngine server(String host, int port) {
     return factory.createServerSslEngine(host, port);
   }
 
-  /** An engine for a connection to another node, whose certificate must match the host. */
+  /**
+   * Creates the client-side TLS engine for a connection to another node, whose certificate must
+   * match the host.
+   */
   SSLEngine client(String host, int port) {
     return factory.createClientSslEngine(host, port, settings.identification());
   }
 
-  /** Makes a user's name from the name in a certificate. */
+  /** Returns the mapper that derives a user name from the distinguished name in a certificate. */
   SslPrincipalMapper names() {
     return names;
   }

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows one listener's files with keys and certificates. For one thread at a time; waits for the
- * disk.
+ * Reloads one listener's key store and trust store when their files change. Not thread-safe; its
+ * methods block on the disk.
  */
 public final class TlsFiles {
   private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
@@ -20,23 +20,25 @@ public final class TlsFiles {
    */
   private String unusable = "";
 
-  /** The listener's way to take up new keys and certificates. */
+  /** The callback through which a listener switches to reloaded keys and certificates. */
   @FunctionalInterface
   public interface Use {
     /**
-     * Uses these for new connections.
-     *
+     * Makes the listener use the reloaded keys and certificates for new connections.
      * @throws TlsException if they cannot be used; nothing has changed then
      */
     void of(TlsEngines renewed) throws TlsException;
   }
 
-  /** Begins with the content that the listener uses now. */
+  /** Starts from the keys and certificates that the listener currently uses. */
   public TlsFiles(TlsEngines inUse) {
     this.inUse = inUse;
   }
 
-  /** Reads the files again if they have changed, and passes on their content if it is valid. */
+  /**
+   * Reloads the key store and trust store if their files have changed, and passes them to the
+   * callback if they are valid. Otherwise logs the error once, and the old ones stay in use.
+   */
   public void renew(TaskBoard tasks, Use use) {
     TaskStatus status = tasks.of(NetworkDeclarations.CERTIFICATES);
     String listener = inUse.settings().listener();

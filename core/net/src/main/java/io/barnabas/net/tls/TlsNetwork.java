@@ -42,7 +42,10 @@ public final class TlsNetwork implements Network {
 
   private volatile TlsEngines engines;
 
-  /** Runs over the world's own network. */
+  /**
+   * Creates a network that adds TLS, with the given keys and certificates, to the {@code World}'s
+   * network.
+   */
   public TlsNetwork(World world, TlsEngines engines) {
     this.world = world;
     this.engines = engines;
@@ -107,7 +110,10 @@ public final class TlsNetwork implements Network {
     return connection;
   }
 
-  /** Logs a failure once: the caller tries to connect again and again. */
+  /**
+   * Logs a failed TLS handshake with an address unless the reason is the same as last time, because
+   * callers retry continually.
+   */
   private void tell(String address, String why) {
     if (failures.size() >= MAX_ADDRESSES) {
       failures.clear();
@@ -117,7 +123,10 @@ public final class TlsNetwork implements Network {
     }
   }
 
-  /** The server's side of TLS over a connection. The handshake is still to come. */
+  /**
+   * Wraps an accepted connection in the server's side of TLS. The handshake runs later, at the
+   * first read or write.
+   */
   public TlsConnection accepted(Connection stream) {
     InetSocketAddress remote = stream.remoteAddress();
     TlsEngines current = engines;

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * few buffers serve many connections. Thread-safe.
  */
 final class TlsPacketBuffers {
-  /** Further unused buffers are left to the garbage collector. */
+  /**
+   * The maximum number of unused packet buffers that are kept for reuse. Further ones are left to
+   * the garbage collector.
+   */
   private static final int MAX_SPARE = 64;
 
   private final ReentrantLock lock = new ReentrantLock();
