@@ -3,34 +3,38 @@ package io.barnabas.quorum;
 import java.io.IOException;
 
 /**
- * Told of all that was committed, in order, by one thread at a time. Must neither block nor throw.
+ * Receives the committed entries of the metadata log in order, and changes of the quorum's leader.
+ * Only one thread at a time calls it. It must neither block nor throw.
  */
 public interface CommitListener {
   /**
-   * Replaces all state by a snapshot that an earlier {@link #snapshot} gave, on this node or
-   * another: a node that was away too long is told so in the midst of its entries.
-   *
-   * @param index that of the last entry in it
+   * Replaces the listener's whole state by a snapshot that {@link #snapshot} produced on this node
+   * or another. This happens at startup, and also between entries if the node has fallen too far
+   * behind.
+   * @param index the index of the last entry that the snapshot includes
    */
   void loadSnapshot(long index, byte[] snapshot);
 
-  /** An entry was committed; indexes start at 1 and have no gaps. */
+  /** Applies the next committed entry of the metadata log. Indexes start at 1 and have no gaps. */
   void committed(long index, byte[] entry);
 
   /**
-   * All state, as of the last entry that was committed.
-   *
-   * @throws IllegalStateException if there was an entry that it could not take in: no snapshot is
-   *     kept then, no entry is dropped, and the quorum has failed on this node
+   * Serialises the listener's whole state as of the last committed entry.
+   * @throws IllegalStateException if the listener could not apply an earlier entry. No snapshot is
+   * stored then, no entry is deleted, and the quorum fails on this node
    */
   byte[] snapshot();
 
   /**
-   * Another node leads, or none, or this one does from now on. Told between entries: what was
-   * committed before an epoch in which this node is active has been told before.
+   * Called between entries when the quorum's leader changes to this node, another node or none.
+   * Before this node is reported as active, all entries committed in earlier epochs have been
+   * delivered.
    */
   void led(Leadership leadership);
 
-  /** The quorum has failed for good, and nothing more is told. Called once at most. */
+  /**
+   * Called at most once, when the quorum has failed permanently on this node. No further callback
+   * follows.
+   */
   void failed(IOException cause);
 }

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Entries that are fsynced together: one frame in the log's file. Big-endian: magic, CRC-32C of all
- * that follows it, length of the entries' part, index of the first entry, their number; then each
- * entry's length and bytes.
+ * A group of metadata log entries that a standalone node writes and fsyncs together. The big-endian
+ * layout is: magic, CRC-32C of all that follows it, length of the entries' part, index of the first
+ * entry, number of entries, and then each entry's length and bytes.
  */
 record EntryFrame(long firstIndex, List<byte[]> entries) {
   static final int HEADER_BYTES = 24;
@@ -43,9 +43,10 @@ record EntryFrame(long firstIndex, List<byte[]> entries) {
   }
 
   /**
-   * How long the frame with this header is, header included.
-   *
-   * @return empty if this is no header of a frame, or of one that is longer than {@code most}
+   * Returns the total length in bytes of the frame that starts with this header, including the
+   * header.
+   * @return empty if the bytes are not a frame header, or if the frame would be longer than {@code
+   * most}
    */
   static Optional<Integer> length(ByteBuffer header, long most) {
     if (header.remaining() < HEADER_BYTES || header.getInt(header.position()) != MAGIC) {
@@ -57,7 +58,10 @@ record EntryFrame(long firstIndex, List<byte[]> entries) {
         : Optional.of(HEADER_BYTES + length);
   }
 
-  /** The frame that fills this buffer; empty if it is not whole. */
+  /**
+   * Parses the frame at the buffer's position. Returns empty if it is incomplete or its checksum is
+   * wrong.
+   */
   static Optional<EntryFrame> decode(ByteBuffer frame) {
     ByteBuffer bytes = frame.slice();
     Optional<Integer> length = length(bytes, bytes.remaining());

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file of the entries since a snapshot. Each frame is fsynced before the next is written, so
- * only the last can be torn; a bad frame with a whole one behind it was damaged later. So that this
- * can be told of the last one, too, there is one without entries behind it while no node runs,
- * unless one died. For one thread.
+ * The file with a standalone node's metadata log entries since its last snapshot. Not thread-safe.
+ * <p>Each frame of entries is fsynced before the next is written, so only the last frame can be
+ * torn. An invalid frame followed by a valid one is therefore corruption. A clean shutdown appends
+ * an empty frame, so that corruption of the last real frame can be detected too.
  */
 final class EntryLog implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(EntryLog.class);
@@ -27,7 +27,10 @@ final class EntryLog implements Closeable {
   private long lastIndex;
   private long sizeBytes;
 
-  /** Whether it is not known that all of it is on disk. */
+  /**
+   * Whether a write has begun since the last successful fsync, so that the file may not be
+   * completely durable.
+   */
   private boolean isUnflushed;
 
   private EntryLog(Path path, DiskFile file, long lastIndex) {
@@ -37,9 +40,9 @@ final class EntryLog implements Closeable {
   }
 
   /**
-   * A new, empty one that survives a power loss; its first entry will have this index.
-   *
-   * @throws NotAppendedException if it could not be made, and there is none now
+   * Durably creates an empty log file whose first entry will have the given index.
+   * @throws NotAppendedException if the disk is full or too many files are open; no file exists
+   * then
    */
   static EntryLog create(Disk disk, Path directory, long firstIndex) throws IOException {
     Path path = directory.resolve(QuorumFileNames.entries(firstIndex));
@@ -57,13 +60,14 @@ final class EntryLog implements Closeable {
     try {
       return disk.openForAppend(path);
     } catch (DiskFullException | TooManyFilesException e) {
-      // An empty file of this name would hide the entries in the one before it.
+      // An empty file with this name would hide the entries in the previous log file, so it is
+      // deleted.
       disk.delete(path);
       throw new NotAppendedException(path + " could not be made: " + e.getMessage(), e);
     }
   }
 
-  /** One that is there; {@link #recover} must come next. */
+  /** Opens an existing log file. The caller must call {@link #recover} before using it. */
   static EntryLog open(Disk disk, Path path, long firstIndex) throws IOException {
     return new EntryLog(path, disk.openForAppend(path), firstIndex - 1);
   }
@@ -127,7 +131,10 @@ final class EntryLog implements Closeable {
     }
   }
 
-  /** The frame at a position; empty at the end, or if it is not whole. */
+  /**
+   * Reads the frame at a file position. Returns empty at the end of the file, or if the frame is
+   * incomplete or corrupt.
+   */
   private Optional<EntryFrame> at(long position) throws IOException {
     ByteBuffer header = read(position, EntryFrame.HEADER_BYTES);
     Optional<Integer> length = EntryFrame.length(header, file.size() - position);
@@ -140,7 +147,7 @@ final class EntryLog implements Closeable {
     return target.flip();
   }
 
-  /** Tells of all entries after this index. */
+  /** Passes all entries after the given index to the listener, in order. */
   void replay(long afterIndex, CommitListener listener) throws IOException {
     long position = 0;
     while (position < sizeBytes) {
@@ -156,10 +163,9 @@ final class EntryLog implements Closeable {
   }
 
   /**
-   * Appends entries as one frame; they are not safe before {@link #fsync}.
-   *
-   * @throws NotAppendedException if the file is as it was, and can be appended to again
-   * @throws IOException if it is not known how the file is
+   * Appends entries as one frame. They are not durable before {@link #fsync}.
+   * @throws NotAppendedException if the disk is full; the file is unchanged and remains usable
+   * @throws IOException if the file's state is unknown
    */
   void append(List<byte[]> entries) throws IOException {
     EntryFrame frame = new EntryFrame(lastIndex + 1, entries);
@@ -179,7 +185,10 @@ final class EntryLog implements Closeable {
     isUnflushed = false;
   }
 
-  /** Notes behind the last entry that it is on disk, if it is and there is space. */
+  /**
+   * Appends an empty frame at shutdown, which marks all earlier entries as durable. Does nothing if
+   * the last write was not fsynced, and only logs a failure.
+   */
   void end() {
     if (isUnflushed) {
       return;

@@ -4,12 +4,12 @@ import java.io.IOException;
 
 /** The state that a quorum is bootstrapped with, in place of an empty one. */
 public final class InitialState {
-  /** Makes the state out of what a node has on disk. */
+  /** Builds a quorum's initial state from the metadata that a node has on disk. */
   @FunctionalInterface
   public interface Maker {
     /**
-     * Makes it. Called once, and only if a quorum is bootstrapped.
-     *
+     * Builds the initial state from a node's stored snapshot and entries. Called once, and only if
+     * a quorum is bootstrapped.
      * @throws IOException if the entries cannot be read; the message is for the operator
      */
     InitialState of(StoredEntries stored) throws IOException;
@@ -20,11 +20,11 @@ public final class InitialState {
   private final byte[] state;
 
   /**
-   * A state.
-   *
-   * @param index that of the last entry in it; the next one is this and one
+   * Creates the state from which a new quorum starts.
+   * @param index the index of the last entry that the state includes; the quorum continues with the
+   * next index
    * @param epoch the last epoch that may have had a leader
-   * @param state what {@link CommitListener#loadSnapshot} takes
+   * @param state a snapshot in the format that {@link CommitListener#loadSnapshot} accepts
    */
   public InitialState(long index, int epoch, byte[] state) {
     this.index = index;

@@ -5,11 +5,14 @@ import java.io.IOException;
 /** A change of the quorum's members was refused; nothing changed. */
 public final class MembershipException extends IOException {
   public enum Reason {
-    /** Such a voter is there already. */
+    /** The node that should be added is already a voter. */
     DUPLICATE_VOTER,
-    /** There is no such voter. */
+    /** No voter has the given node id and directory id. */
     VOTER_NOT_FOUND,
-    /** Another change is under way, or the member cannot be reached or does not catch up. */
+    /**
+     * The change may succeed later: another change is in progress, or the member is unreachable or
+     * has not caught up.
+     */
     NOT_NOW,
     /** The quorum's size would leave the bounds of one to five voters. */
     BOUNDS
@@ -18,8 +21,7 @@ public final class MembershipException extends IOException {
   private final Reason reason;
 
   /**
-   * Gives the reason.
-   *
+   * Creates the exception for a refused change of the quorum's members.
    * @param message one sentence for the operator
    */
   public MembershipException(Reason reason, String message) {

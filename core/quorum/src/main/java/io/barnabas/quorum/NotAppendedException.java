@@ -3,15 +3,14 @@ package io.barnabas.quorum;
 import java.io.IOException;
 
 /**
- * An entry was not taken: a full disk, perhaps, or a full queue. Nothing changed, and the quorum
- * goes on.
+ * Signals that an entry was not appended to the metadata log, for example because the disk or a
+ * queue is full. Nothing has changed, and the quorum keeps running.
  */
 public final class NotAppendedException extends IOException {
   public NotAppendedException(String message) {
     super(message);
   }
 
-  /** With a message for the operator, and what was found on the way. */
   public NotAppendedException(String message, IOException cause) {
     super(message, cause);
   }

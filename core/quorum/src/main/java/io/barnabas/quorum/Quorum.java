@@ -6,64 +6,70 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Makes entries durable on a majority and puts them in one order for all nodes. Safe for use by any
- * thread. Futures are completed by the quorum's own threads, which must not be held up.
+ * A replicated log that makes entries durable on a majority and gives them one order on all nodes.
+ * Thread-safe. The quorum's own threads complete the futures, so callbacks must not block.
  */
 public interface Quorum extends Closeable {
   int MAX_VOTERS = 5;
 
   /**
-   * Replays the snapshot and the committed entries that are on this node to the listener, then goes
-   * on live. Once. What the listener throws while it is replayed to is thrown on.
+   * Replays this node's stored snapshot and committed entries to the listener, and then keeps
+   * delivering new entries to it. Must be called only once. An exception from the listener during
+   * the replay is rethrown.
    */
   void start(CommitListener listener) throws IOException;
 
   /**
-   * Proposes an entry as the next one. Never waits.
-   *
-   * @param expectedIndex the index of the last committed entry that it was decided on
-   * @return true once committed and told to this node's listener; false if another entry came first
-   *     and nothing changed. If this node stops to lead meanwhile, it is known only when the next
-   *     entry is. Fails with a {@link NotLeadingException} or a {@link NotAppendedException} if
-   *     nothing changed, and with any other {@link IOException} if it is not known what became of
-   *     it, or if the quorum has failed or is closed
+   * Proposes an entry as the next one in the metadata log, provided that no other entry comes
+   * first. Never waits.
+   * @param expectedIndex the index of the last committed entry on which the proposal is based
+   * @return true once the entry is committed and delivered to this node's listener; false if
+   * another entry came first and nothing changed. If this node loses its leadership meanwhile, the
+   * result is known only when the next entry is committed. Fails with a {@link NotLeadingException}
+   * or a {@link NotAppendedException} if nothing changed, and with any other {@link IOException} if
+   * the outcome is unknown, or if the quorum has failed or is closed
    */
   CompletableFuture<Boolean> propose(long expectedIndex, byte[] entry);
 
   /**
-   * The index of the last entry that was committed before this call, by a majority's word (Raft's
-   * ReadIndex): a node that has applied it knows all that any node had acknowledged before. Fails
-   * with an {@link IOException} if no leader responds.
+   * Returns the index of the last entry that was committed before this call, as confirmed by a
+   * majority (Raft's ReadIndex). A node that has applied this index has every change that any node
+   * acknowledged earlier. Fails with an {@link IOException} if no leader responds.
    */
   CompletableFuture<Long> readIndex();
 
-  /** The leader, as the listener was told last. */
+  /** Returns the quorum's leader and epoch as last reported to the listener. */
   Leadership leadership();
 
-  /** The members, and how far they have come if this node leads. */
+  /** Returns the quorum's members, with their replication progress if this node is the leader. */
   QuorumStatus status();
 
   /**
-   * Gives a member that already follows a vote. In place of the voter with the same node id, if
-   * there is one with another directory.
-   *
-   * @return fails with {@link NotLeadingException}, {@link MembershipException}, or any other
-   *     {@link IOException} if it is not known what became of it
+   * Promotes an observer to a voter. It replaces the voter with the same node id and another
+   * directory id, if there is one.
+   * @return fails with {@link NotLeadingException} or {@link MembershipException} if nothing
+   * changed, or with any other {@link IOException} if the outcome is unknown
    */
   CompletableFuture<Void> addVoter(QuorumMember member);
 
-  /** Takes a voter's vote away; it may be this node. Fails as {@link #addVoter} does. */
+  /**
+   * Removes a voter, which may be this node. The future fails with {@link NotLeadingException} or
+   * {@link MembershipException} if nothing changed, or with another {@link IOException} if the
+   * outcome is unknown.
+   */
   CompletableFuture<Void> removeVoter(int nodeId, UUID directoryId);
 
   /**
-   * Has another voter lead, if this node does and one of them can: this one is about to go, and
-   * goes on as a follower until then. May wait a second for each of them.
-   *
-   * @return whether this node does not lead now
+   * Transfers the quorum's leadership to another voter if this node leads, for example before a
+   * shutdown. This node continues as a follower. May block for a second for each other voter.
+   * @return true if this node is not the leader afterwards
    */
   boolean handOver();
 
-  /** Carries out what was proposed before, then stops. Not for the listener to call. */
+  /**
+   * Finishes the pending proposals and stops the quorum on this node. The listener's callbacks must
+   * not call this.
+   */
   @Override
   void close() throws IOException;
 }

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory with the newest snapshot and the log of the entries since it. For one thread.
- *
- * <p>A snapshot is fsynced under its name before the log after it is made, and that log before the
- * old files go; so at any moment there is a snapshot (or none, at first) and a log that goes on
- * from it or from before it.
+ * The directory with a standalone node's newest metadata snapshot and the log of the entries after
+ * it. Not thread-safe.
+ * <p>A snapshot is durable under its final name before the log after it is created, and that log is
+ * durable before the old files are deleted. So there is always a snapshot (or none, at first) and a
+ * log that starts at or before the snapshot's end.
  */
 final class QuorumDirectory implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumDirectory.class);
@@ -35,9 +35,8 @@ final class QuorumDirectory implements Closeable {
   }
 
   /**
-   * Takes the directory, making it if it is not there, and checks the log in it.
-   *
-   * @throws IOException if another holds it, if it is damaged, or if the disk fails
+   * Locks the directory, creating it if necessary, and recovers the log in it.
+   * @throws IOException if another process has locked it, if it is corrupt, or if the disk fails
    */
   static QuorumDirectory open(Disk disk, Path path) throws IOException {
     disk.createDirectories(path);
@@ -61,7 +60,10 @@ final class QuorumDirectory implements Closeable {
     }
   }
 
-  /** A killed process may have left names that are seen now, yet would not survive a power loss. */
+  /**
+   * Fsyncs the directory and its parent. A killed process may have left file names that are visible
+   * now but would not survive a power failure.
+   */
   private static void fsyncNames(Disk disk, Path path) throws IOException {
     disk.fsyncDirectory(path);
     Path parent = path.getParent();
@@ -100,7 +102,7 @@ final class QuorumDirectory implements Closeable {
     }
   }
 
-  /** Tells of all that is here. */
+  /** Passes the stored snapshot, if any, and all later entries to the listener. */
   void replay(CommitListener listener) throws IOException {
     if (snapshotIndex > 0) {
       Path file = path.resolve(QuorumFileNames.snapshot(snapshotIndex));
@@ -117,7 +119,7 @@ final class QuorumDirectory implements Closeable {
     return log.sizeBytes();
   }
 
-  /** See {@link EntryLog#append}. */
+  /** Appends entries to the log file as one frame. They are not durable before {@link #fsync}. */
   void append(List<byte[]> entries) throws IOException {
     log.append(entries);
   }
@@ -127,10 +129,10 @@ final class QuorumDirectory implements Closeable {
   }
 
   /**
-   * Keeps the state after the last entry, and begins the log anew.
-   *
-   * @throws NotAppendedException if there was no space; all is as it was
-   * @throws IOException if it is not known what is on the disk
+   * Stores a snapshot of the state after the last entry, starts a new log file, and deletes the old
+   * files.
+   * @throws NotAppendedException if there was no space; the directory remains usable
+   * @throws IOException if the state on disk is unknown
    */
   void snapshot(byte[] state) throws IOException {
     long index = log.lastIndex();
@@ -142,7 +144,10 @@ final class QuorumDirectory implements Closeable {
     deleteOld();
   }
 
-  /** What cannot be removed now is tried again after the next snapshot, and at the next start. */
+  /**
+   * Deletes superseded snapshots, superseded logs and temporary files. A failure is only logged;
+   * the deletion is retried after the next snapshot and at the next startup.
+   */
   private void deleteOld() {
     try {
       for (Path old : QuorumFileNames.listOld(disk, path)) {

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The names of a quorum's files; each carries an index. */
+/**
+ * Builds and parses the names of a standalone node's metadata log and snapshot files. Each name
+ * contains an entry index.
+ */
 final class QuorumFileNames {
   static final String LOCK = ".lock";
   static final String TEMPORARY = ".tmp";
@@ -18,7 +21,7 @@ final class QuorumFileNames {
   private static final String SNAPSHOT = "snapshot-";
   private static final String PLAIN_DIGITS = "[0-9]{20}";
 
-  /** Of any script, such as Persian or Arabic. */
+  /** Matches a file's 20-digit index in the digits of any script, such as Persian or Arabic. */
   private static final String DIGITS = "\\p{Nd}{20}";
 
   private QuorumFileNames() {}
@@ -27,7 +30,7 @@ final class QuorumFileNames {
     return ENTRIES + digits(firstIndex);
   }
 
-  /** The file of the state after this entry. */
+  /** Returns the file name of the snapshot whose last entry has the given index. */
   static String snapshot(long index) {
     return SNAPSHOT + digits(index);
   }
@@ -45,16 +48,16 @@ final class QuorumFileNames {
   }
 
   /**
-   * Gives the newest files plain names. The first release named them in the digits of the machine's
-   * language, and did not find them in another one.
-   *
-   * <p>Files with plain names that are there already are newer, and stay the ones that count.
+   * Renames the newest snapshot and log file to names with ASCII digits. The first release used the
+   * digits of the machine's locale, and then failed to find the files.
+   * <p>Does nothing if a log file with ASCII digits exists, because such files are newer and remain
+   * valid.
    */
   static void makePlain(Disk disk, Path directory) throws IOException {
     if (!listEntries(disk, directory).isEmpty()) {
       return;
     }
-    // The entries last: once they have a plain name, nothing is renamed any more.
+    // The log file is renamed last, because its ASCII name marks the renaming as complete.
     for (String prefix : List.of(SNAPSHOT, ENTRIES)) {
       Map.Entry<Long, Path> newest = list(disk, directory, prefix, DIGITS).lastEntry();
       if (newest != null) {
@@ -76,8 +79,9 @@ final class QuorumFileNames {
   }
 
   /**
-   * The files of entries that say something: those with names in other digits, which the first
-   * release did not find again, and at last the newest with a plain one.
+   * Lists all log files that may hold a copy of the metadata: first those with non-ASCII digits in
+   * their names, which the first release failed to find again, and last the newest one with ASCII
+   * digits.
    */
   static List<Path> listEntriesOfAllBeginnings(Disk disk, Path directory) throws IOException {
     List<Path> files =
@@ -92,7 +96,7 @@ final class QuorumFileNames {
     return files;
   }
 
-  /** Snapshots with names in any digits. */
+  /** Lists the snapshot files, including those whose names have non-ASCII digits. */
   static List<Path> listSnapshotsInAnyDigits(Disk disk, Path directory) throws IOException {
     return listInAnyDigits(disk, directory, SNAPSHOT);
   }
@@ -105,13 +109,19 @@ final class QuorumFileNames {
         .toList();
   }
 
-  /** The index in a file's name, in any digits. */
+  /**
+   * Parses the entry index from the name of a log or snapshot file. Digits of any script are
+   * accepted.
+   */
   static long index(Path file) {
     String name = String.valueOf(file.getFileName());
     return Long.parseLong(name.substring(name.indexOf('-') + 1));
   }
 
-  /** All that is neither the newest of its kind nor finished. */
+  /**
+   * Lists the files that can be deleted: temporary files, and all logs and snapshots except the
+   * newest of each.
+   */
   static List<Path> listOld(Disk disk, Path directory) throws IOException {
     List<Path> old = new ArrayList<>();
     for (Path each : disk.list(directory)) {

@@ -1,18 +1,23 @@
 package io.barnabas.quorum;
 
 /**
- * How a {@link SingleNodeQuorum} keeps its log.
- *
- * @param snapshotAfterBytes a snapshot is taken, and the log begun anew, once the log is longer
- *     than this and than the last snapshot
+ * The limits for the metadata log of a {@link SingleNodeQuorum}.
+ * @param snapshotAfterBytes a snapshot is taken and a new log file started once the log is larger
+ * than both this and the last snapshot
  * @param maxEntryBytes a longer entry is refused
- * @param maxQueuedEntries while so many wait, another one is refused
+ * @param maxQueuedEntries the maximum number of entries that wait to be written; further ones are
+ * refused
  */
 public record SingleNodeOptions(long snapshotAfterBytes, int maxEntryBytes, int maxQueuedEntries) {
-  /** All that wait are written together. */
+  /**
+   * The upper limit for the total size of all queued entries, which are written together as one
+   * frame.
+   */
   private static final long MAX_FRAME_BYTES = 1 << 30;
 
-  /** All must be positive, and all that may wait at most 1 GiB. */
+  /**
+   * Checks that all limits are positive, and that the queued entries cannot exceed 1 GiB in total.
+   */
   public SingleNodeOptions {
     if ((long) maxEntryBytes * maxQueuedEntries > MAX_FRAME_BYTES) {
       throw new IllegalArgumentException("More than 1 GiB may wait");
@@ -24,7 +29,10 @@ public record SingleNodeOptions(long snapshotAfterBytes, int maxEntryBytes, int 
     }
   }
 
-  /** 8 MiB each, and 16 entries. */
+  /**
+   * Returns the default limits: a snapshot after 8 MiB of log, entries of up to 8 MiB, and 16
+   * queued entries.
+   */
   public static SingleNodeOptions defaults() {
     return new SingleNodeOptions(8 << 20, 8 << 20, 16);
   }

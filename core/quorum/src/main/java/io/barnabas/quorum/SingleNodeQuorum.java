@@ -18,10 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A quorum of this node alone: a log of entries on its disk, fsynced before the listener or a
- * proposer hears of them, and snapshots. One thread of its own writes; all that was proposed
- * meanwhile is fsynced together. After a failed fsync nothing is known of the disk, so the quorum
- * has failed for good.
+ * The quorum of a standalone node: a log of entries and snapshots on its own disk. One dedicated
+ * thread writes all queued proposals with a single fsync, and only then notifies the listener and
+ * the proposers. After a failed fsync the disk's state is unknown, so the quorum fails permanently.
  */
 public final class SingleNodeQuorum implements Quorum {
   private static final Logger LOG = LoggerFactory.getLogger(SingleNodeQuorum.class);
@@ -58,10 +57,13 @@ public final class SingleNodeQuorum implements Quorum {
 
   private volatile long committedIndex;
 
-  // Of the thread.
+  // Only the writing thread uses the following fields.
   private long snapshotAtBytes;
 
-  /** When a failed snapshot is tried again, even if no entry comes. */
+  /**
+   * The time at which a failed snapshot is retried even if no new entry arrives, or empty if the
+   * last one did not fail.
+   */
   private OptionalLong snapshotAtNanos = OptionalLong.empty();
 
   private SingleNodeQuorum(
@@ -75,11 +77,10 @@ public final class SingleNodeQuorum implements Quorum {
   }
 
   /**
-   * Takes a directory, making it if it is not there, and checks what is in it. For a platform
-   * thread, as it fsyncs files.
-   *
-   * @throws IOException if another process holds it, if what was committed is damaged, or if the
-   *     disk fails; the message is for the operator
+   * Locks the metadata directory, creating it if necessary, and recovers its log. Call it on a
+   * platform thread, because it fsyncs files.
+   * @throws IOException if another process has locked the directory, if committed data is corrupt,
+   * or if the disk fails; the message is for the operator
    */
   public static SingleNodeQuorum open(
       World world, QuorumMember self, Path directory, SingleNodeOptions options)
@@ -88,7 +89,10 @@ public final class SingleNodeQuorum implements Quorum {
         world, self, options, QuorumDirectory.open(world.disk(), directory));
   }
 
-  /** What is in a directory that no quorum uses. For a platform thread, as it fsyncs files. */
+  /**
+   * Returns a reader for the snapshot and entries in a metadata directory that no quorum is using.
+   * Replay it on a platform thread, because it fsyncs files.
+   */
   public static StoredEntries stored(World world, Path directory) {
     return listener -> {
       try (QuorumDirectory opened = QuorumDirectory.open(world.disk(), directory)) {
@@ -97,7 +101,10 @@ public final class SingleNodeQuorum implements Quorum {
     };
   }
 
-  /** Writes a directory that has this state and no entry yet, durably. It must not exist. */
+  /**
+   * Durably creates a metadata directory with a snapshot of the given state and an empty log. The
+   * directory must not exist yet.
+   */
   public static void create(Disk disk, Path directory, InitialState state) throws IOException {
     disk.createDirectories(directory);
     SnapshotFile.write(disk, directory, state.index(), state.state());
@@ -122,7 +129,10 @@ public final class SingleNodeQuorum implements Quorum {
     }
   }
 
-  /** Grows with each start after which something was committed. */
+  /**
+   * Returns this node's leadership at startup. The epoch is the last committed index plus one, so
+   * it rises with each restart that follows a commit.
+   */
   private Leadership leadershipAfter(long index) {
     return new Leadership(
         OptionalInt.of(self.nodeId()), Math.toIntExact(Math.addExact(index, 1)), true);
@@ -145,7 +155,10 @@ public final class SingleNodeQuorum implements Quorum {
     }
   }
 
-  /** All that was committed is known here. */
+  /**
+   * Returns the last committed index at once, because a standalone node has no other voters to
+   * consult.
+   */
   @Override
   public CompletableFuture<Long> readIndex() {
     monitor.lock();
@@ -188,7 +201,10 @@ public final class SingleNodeQuorum implements Quorum {
         new MembershipException(MembershipException.Reason.BOUNDS, STANDALONE));
   }
 
-  /** There is no other node. */
+  /**
+   * Always returns false, because a standalone node has no other voter to transfer its leadership
+   * to.
+   */
   @Override
   public boolean handOver() {
     return false;
@@ -229,7 +245,10 @@ public final class SingleNodeQuorum implements Quorum {
     }
   }
 
-  /** Returns false once the quorum is closed, and no proposal waits. */
+  /**
+   * Blocks until a proposal is queued or a snapshot retry is due. Returns false once the quorum is
+   * closed and the queue is empty.
+   */
   private boolean awaitWork() {
     monitor.lock();
     try {
@@ -280,7 +299,8 @@ public final class SingleNodeQuorum implements Quorum {
         taken.get(i).outcome.complete(true);
       }
     }
-    // Those that were taken are complete already.
+    // This only affects the proposals with a stale expected index, because the appended ones are
+    // already completed.
     batch.forEach(proposal -> proposal.outcome.complete(false));
   }
 

@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * A snapshot on disk: magic, CRC-32C of the state, index of the last entry in it, the state. It
- * gets its name only when it is whole and fsynced, so one that is damaged was damaged later.
+ * Reads and writes a standalone node's metadata snapshot. The layout is: magic, CRC-32C of the
+ * state, index of the last included entry, and the state. The file gets its final name only after
+ * it is complete and fsynced, so an invalid one is corrupt and not torn.
  */
 final class SnapshotFile {
   private static final int HEADER_BYTES = 16;
@@ -52,9 +53,8 @@ final class SnapshotFile {
   }
 
   /**
-   * The state in a snapshot.
-   *
-   * @throws IOException if it is damaged
+   * Reads a snapshot file and returns the state in it.
+   * @throws IOException if its checksum or its index is wrong
    */
   static byte[] read(Disk disk, Path path, long index) throws IOException {
     ByteBuffer content = Disk.read(disk, path);

@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One of the copies of the metadata in the folder of a standalone node that does not run. As a rule
- * there is one. The first release did not find its files again in a language with digits of its
- * own, and began anew at each start: in another file, or behind the entries that were there.
+ * One copy of the cluster metadata in the folder of a stopped standalone node. Normally there is
+ * exactly one. But in a locale with non-ASCII digits, the first release failed to find its files
+ * and started a new log at each startup, either in another file or after the existing entries.
  */
 public final class StoredCopy implements StoredEntries {
   private static final String FRESH = ".new";
   private static final String FORMER = "former";
 
-  /** The last entry in the snapshot; 0 if there is none. */
+  /** The index of the last entry in this copy's snapshot, or 0 if it has no snapshot. */
   private final long snapshotIndex;
 
   private final byte[] snapshot;
   private final Run run;
 
-  /** Entries that follow each other; there may be none yet. */
+  /** A sequence of frames with consecutive entry indexes within a log file. It may be empty. */
   private record Run(long firstIndex, List<EntryFrame> frames) {
     long nextIndex() {
       return frames.isEmpty() ? firstIndex : frames.getLast().lastIndex() + 1;
@@ -39,9 +39,9 @@ public final class StoredCopy implements StoredEntries {
   }
 
   /**
-   * All that are there, the one that a node would start with last. Changes nothing.
-   *
-   * @throws IOException if one is damaged; the message is for the operator
+   * Finds all copies of the metadata in a standalone node's folder, without changing any file. The
+   * copy that the node would start with comes last.
+   * @throws IOException if a copy is corrupt; the message is for the operator
    */
   public static List<StoredCopy> find(Disk disk, Path folder) throws IOException {
     List<StoredCopy> copies = new ArrayList<>();
@@ -72,7 +72,10 @@ public final class StoredCopy implements StoredEntries {
     return new StoredCopy(index, SnapshotFile.read(disk, newest, index), run);
   }
 
-  /** A new run begins with the first entry again; between them there may be a torn one. */
+  /**
+   * Splits a log file into sequences of consecutive entries. A new sequence starts wherever the
+   * index restarts at 1; torn frames between sequences are skipped.
+   */
   private static List<Run> runs(Disk disk, Path file) throws IOException {
     List<Run> runs =
         new ArrayList<>(List.of(new Run(QuorumFileNames.index(file), new ArrayList<>())));
@@ -113,8 +116,9 @@ public final class StoredCopy implements StoredEntries {
   }
 
   /**
-   * Makes this copy the one that a node starts with. All files that were in the folder are kept in
-   * one below it. After a crash in the midst of it, {@link #finish} has to come first.
+   * Makes this copy the metadata that the node starts with. The folder's previous files are kept in
+   * its subfolder {@code former}. If a crash interrupts this, {@link #finish} must be called before
+   * the folder is used.
    */
   public void takePlaceIn(Disk disk, Path folder) throws IOException {
     Path fresh = fresh(folder);
@@ -136,7 +140,10 @@ public final class StoredCopy implements StoredEntries {
     finish(disk, folder);
   }
 
-  /** Completes what a crash has interrupted; else does nothing. */
+  /**
+   * Completes a replacement of the metadata folder by one of its copies, if a crash interrupted
+   * that. Otherwise does nothing.
+   */
   public static void finish(Disk disk, Path folder) throws IOException {
     if (!disk.exists(folder) && disk.exists(fresh(folder).resolve(FORMER))) {
       disk.rename(fresh(folder), folder);

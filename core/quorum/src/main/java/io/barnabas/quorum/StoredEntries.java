@@ -6,8 +6,8 @@ import java.io.IOException;
 @FunctionalInterface
 public interface StoredEntries {
   /**
-   * Tells all entries to the listener, in order, and no leadership.
-   *
+   * Passes the stored snapshot and all entries to the listener, in order. No leadership is
+   * reported.
    * @throws IOException if they cannot be read; the message is for the operator
    */
   void replay(CommitListener listener) throws IOException;

@@ -29,15 +29,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds out which cluster an empty directory belongs to, or bootstraps one. A cluster is
- * bootstrapped only by the lowest voter, and only when all voters respond that they belong to none
- * and have no partitions; it writes down the cluster with all voters, and the others ask again and
- * write down the same. A voter that finds itself in another one's bootstrap is one of the initial
- * voters; any other node begins as an observer. Each step may be the last one before a crash: the
- * written results stay, and the node asks for the rest again.
- *
- * <p>A cluster that is taken over from Kafka begins with the state of its plan. The lowest voter
- * then bootstraps it alone, and the others join.
+ * Finds the cluster that a node with an empty metadata directory belongs to, or bootstraps a new
+ * one. Only the voter with the lowest id bootstraps, and only when all voters respond that they
+ * have no cluster and no partitions. It stores the cluster with all its voters, and the other nodes
+ * store the same after their next query. A node that is listed there is an initial voter; any other
+ * node starts as an observer. A crash after any step is safe: stored results remain, and the node
+ * repeats the remaining queries.
+ * <p>A cluster that is taken over from Kafka starts with the state in its takeover plan. The lowest
+ * voter then bootstraps it alone, and the other nodes join.
  */
 final class Bootstrap {
   private final RatisOptions options;
@@ -55,18 +54,22 @@ final class Bootstrap {
   }
 
   /**
-   * What one round of requests brought: a cluster, or why there is none yet.
-   *
-   * @param afterLongWait replaces the obstacle once the wait is longer than a healthy restart
+   * The result of querying the voters once: the node's cluster, or the reason why it must keep
+   * waiting.
+   * @param afterLongWait the message that replaces the obstacle once the wait is longer than a
+   * normal restart
    */
   record Round(Optional<ClusterFile> cluster, String obstacle, Optional<String> afterLongWait) {
-    /** A round with the same message after a long wait. */
+    /** Creates a result whose obstacle message stays the same however long the node waits. */
     Round(Optional<ClusterFile> cluster, String obstacle) {
       this(cluster, obstacle, Optional.empty());
     }
   }
 
-  /** What is on disk, once it is checked against the settings. */
+  /**
+   * Reads the cluster file from the metadata directory, or returns empty if there is none. Throws
+   * if it belongs to another node or to another cluster than the configured one.
+   */
   Optional<ClusterFile> remembered() throws IOException {
     Optional<ClusterFile> file = ClusterFile.read(options.directory());
     if (file.isPresent()) {
@@ -102,15 +105,19 @@ final class Bootstrap {
     }
   }
 
-  /** Asks all voters once. What comes of it is on disk. */
+  /**
+   * Queries all voters once, and joins or bootstraps a cluster if their responses allow that. The
+   * resulting cluster is stored on disk.
+   */
   Round ask() throws IOException {
     return ask(Optional::empty);
   }
 
   /**
-   * The same.
-   *
-   * @param veto says why this node must not bootstrap a cluster although all voters agree
+   * Queries all voters once, and joins or bootstraps a cluster if their responses allow that. The
+   * resulting cluster is stored on disk.
+   * @param veto supplies a reason, if any, why this node must not bootstrap a cluster although all
+   * voters agree
    */
   Round ask(Supplier<Optional<String>> veto) throws IOException {
     Optional<InitialState> alone = options.heritage().alone();
@@ -137,8 +144,9 @@ final class Bootstrap {
   }
 
   /**
-   * Why no new cluster may begin with this node; empty if one may. A voter says that in its
-   * response to a greeting.
+   * Returns why this node objects to bootstrapping a new cluster, such as having partitions of an
+   * existing one, or an empty string if it does not. A voter sends this in its response to a
+   * greeting.
    */
   String objection() {
     return options
@@ -155,7 +163,11 @@ final class Bootstrap {
         .orElse("");
   }
 
-  /** The same text on all nodes with one plan, so that only other nodes heed it. */
+  /**
+   * Returns the objection that a node with a takeover plan raises against a bootstrap without that
+   * plan. All nodes with the same plan produce the same text, and therefore ignore each other's
+   * objection.
+   */
   private Optional<String> planObjection() {
     return options
         .heritage()
@@ -172,7 +184,11 @@ final class Bootstrap {
         .findFirst();
   }
 
-  /** Goes on with the responses of voters of which none belongs to a cluster. */
+  /**
+   * Bootstraps a new cluster if all voters have responded, none objects, they name the same voters,
+   * and this node has the lowest id. Otherwise returns the reason to wait. None of the responding
+   * voters may belong to a cluster.
+   */
   Round bootstrapIfAllAgree(Map<Voter, Response> responses, Optional<String> veto)
       throws IOException {
     Optional<String> objection = objection(responses);
@@ -222,7 +238,10 @@ final class Bootstrap {
     return written(new ClusterFile(clusterId, self, initialVoters, false));
   }
 
-  /** No command can remove a voter of a takeover before the quorum has begun. */
+  /**
+   * Builds the message that the node is waiting for these voters. For a takeover it adds advice to
+   * change the settings, because no command can remove a voter before the quorum has started.
+   */
   private String waitingFor(List<Voter> missing) {
     String waiting =
         "the voters %s do not respond yet. A new cluster begins once all voters run"
@@ -234,7 +253,10 @@ final class Bootstrap {
             .formatted(waiting);
   }
 
-  /** A voter names a bootstrap server only once that has responded, so a shorter list is normal. */
+  /**
+   * Builds the message that another voter lists different voters than this node. With bootstrap
+   * servers a shorter list is normal, because a server is listed only after it has responded.
+   */
   private String difference(Voter other, List<Integer> its) {
     List<Integer> own = ids(greetings.namedMembers());
     if (options.hasBootstrapServers() && own.containsAll(its)) {
@@ -256,9 +278,9 @@ final class Bootstrap {
   }
 
   /**
-   * Bootstraps the quorum of a cluster that was this standalone node until now. The others join it.
-   * Each of them has to say first that it belongs to no cluster: if this node's files are an old
-   * copy, the others may have gone on with the cluster.
+   * Turns this standalone node into the first voter of a quorum that other nodes then join. Each
+   * other voter must first confirm that it has no cluster: if this node's files are an old copy,
+   * the other voters may already run the cluster.
    */
   private Round grow(InitialState alone) throws IOException {
     UUID clusterId = options.clusterId().orElseThrow();
@@ -307,7 +329,10 @@ final class Bootstrap {
     return bootstrapAlone(Generation.first(clusterId), alone);
   }
 
-  /** Bootstraps the quorum with a state and this voter. The other voters are invited. */
+  /**
+   * Bootstraps the quorum from the given state, with this node as the only voter. The other
+   * configured voters are recorded as invited, so that they become voters after joining.
+   */
   private Round bootstrapAlone(Generation generation, InitialState state) throws IOException {
     UUID clusterId = options.clusterId().orElseThrow();
     List<Integer> invited =
@@ -318,15 +343,20 @@ final class Bootstrap {
     return new Round(Optional.of(bootstrapped), "");
   }
 
-  /** The group's id tells the other nodes which plan the cluster began with. */
+  /**
+   * Returns the first generation of a cluster that is taken over from Kafka. Its Raft group id
+   * contains the plan's digest, so other nodes can check which plan the cluster started with.
+   */
   private Generation generationOf(Plan plan) {
     UUID clusterId = options.clusterId().orElseThrow();
     return new Generation(0, new UUID(plan.digest(), clusterId.getLeastSignificantBits()));
   }
 
   /**
-   * Refuses to join a cluster whose metadata may not describe this node's partitions. A voter that
-   * is here again has forgotten its votes: its directories were undone and taken over once more.
+   * Throws if a node that was taken over from Kafka must not join this cluster, because the cluster
+   * started with another plan and its metadata may not describe this node's partitions. Also throws
+   * if the node is already a voter: its takeover was then undone and repeated, so it has lost its
+   * votes.
    */
   private void checkPlan(Plan plan, Generation found, boolean isVoter) throws IOException {
     if (isVoter || !found.equals(generationOf(plan))) {
@@ -343,8 +373,9 @@ final class Bootstrap {
   }
 
   /**
-   * Initial voters are in what the others wrote down. Another node waits until one of these takes
-   * part, as they may be about to re-bootstrap the cluster.
+   * Stores the cluster that another node has reported as this node's cluster. An initial voter does
+   * so at once. Any other node waits until the reporting node takes part in the quorum, because the
+   * voters may be about to re-bootstrap.
    */
   private Round join(UUID clusterId, Response member) throws IOException {
     MembershipStatus standing =
@@ -374,7 +405,10 @@ final class Bootstrap {
     return ids(response.voters()).equals(ids(greetings.namedMembers()));
   }
 
-  /** Not the addresses: one node may well reach another in its own way. */
+  /**
+   * Returns the voters' node ids in ascending order. Voter lists are compared without addresses,
+   * because nodes may reach each other by different addresses.
+   */
   private static List<Integer> ids(List<QuorumMember> voters) {
     return voters.stream().map(QuorumMember::nodeId).sorted().toList();
   }
@@ -385,9 +419,10 @@ final class Bootstrap {
   }
 
   /**
-   * The one that knows best: of the latest bootstrap that any node takes part in, and the leader if
-   * it is there. A bootstrap that only waits does not count yet: it may have been made by mistake,
-   * while the other controllers could not be reached and went on.
+   * Returns the most authoritative response: from a node that takes part in its quorum, then of the
+   * latest generation, then from the leader. A generation that has not started yet ranks lower,
+   * because it may have been created by mistake while the other controllers were unreachable but
+   * running.
    */
   static Optional<Response> newest(Collection<Response> responses) {
     return responses.stream()
@@ -399,10 +434,9 @@ final class Bootstrap {
   }
 
   /**
-   * Whether most voters of a bootstrap take part in it. It is served then, or is about to be, so no
-   * later one overrules it.
-   *
-   * @param more one that takes part besides those that respond
+   * Returns whether a majority of a generation's voters take part in its quorum. Such a generation
+   * serves clients or is about to, so no later re-bootstrap overrules it.
+   * @param more a member that takes part in addition to the responding ones
    */
   static boolean isServed(
       Generation generation, Collection<Response> responses, Optional<QuorumMember> more) {
@@ -420,8 +454,9 @@ final class Bootstrap {
   }
 
   /**
-   * A controller that goes on with an earlier bootstrap than this node's, as most of its voters do.
-   * They could not be reached when this node re-bootstrapped the cluster, which was a mistake.
+   * Finds a controller whose earlier generation of this cluster still runs with a majority of its
+   * voters. That overrules this node's re-bootstrap, which was done by mistake while those voters
+   * were unreachable.
    */
   static Optional<Response> overruling(ClusterFile own, Collection<Response> responses) {
     return responses.stream()
@@ -440,10 +475,9 @@ final class Bootstrap {
   }
 
   /**
-   * Whether voters belong to another cluster than this node's directory.
-   *
-   * @return what they say, if any does
-   * @throws IOException if most of all voters do
+   * Checks whether any responding voters belong to another cluster than this node's directory.
+   * @return a message that lists their clusters, or empty if none does
+   * @throws IOException if a majority of all voters do
    */
   Optional<String> disagreement(ClusterFile cluster, Map<Voter, Response> responses)
       throws IOException {

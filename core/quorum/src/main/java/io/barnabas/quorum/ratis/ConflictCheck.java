@@ -18,21 +18,25 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the leader lacks an entry that this node has committed. That happens if a voter
- * has returned with an older copy of its directory, and formed a majority with one that was behind.
- * Either side may have acknowledged records since, so only an operator can choose between them. For
- * the supervisor's thread.
+ * Detects that the quorum's leader lacks an entry that this node has committed. That happens if a
+ * voter has returned with an older copy of its directory, and formed a majority with a voter that
+ * was behind. Either side may have acknowledged records since, so only an operator can choose
+ * between them. Only the supervisor's thread may use this class.
  */
 final class ConflictCheck {
   private static final long ASK_AGAIN_NANOS = 1_000_000_000L;
 
   /**
-   * A voter with an older copy can lead again in an epoch that it has led before. That looks like
-   * no change of the leader, so the comparison is repeated.
+   * The interval at which the logs are compared again under an unchanged leader. A voter with an
+   * older copy of its disk can lead again in an epoch that it has led before, which does not look
+   * like a leader change.
    */
   private static final long COMPARE_AGAIN_NANOS = 10_000_000_000L;
 
-  /** Greets the voters with a claim. */
+  /**
+   * Sends this node's last committed entry to the voters for comparison with the leader's log, and
+   * returns their responses.
+   */
   interface Voters extends Function<Claim, CompletableFuture<Collection<Response>>> {}
 
   private record Conflict(CommittedEntry entry, int leaderId) {}
@@ -43,7 +47,10 @@ final class ConflictCheck {
   private final Clock clock;
   private final WaitWarnings warnings;
 
-  /** Lasts until the node stops, because the leader may purge the entry that proves it. */
+  /**
+   * The committed entry that a leader was found to lack, if any. It is kept until the node stops,
+   * because the leader may purge the part of its log that proves the conflict.
+   */
   private Optional<Conflict> conflict = Optional.empty();
 
   private Leadership compared = Leadership.NONE;
@@ -56,12 +63,18 @@ final class ConflictCheck {
     askAtNanos = clock.nanoTime();
   }
 
-  /** What to tell the voters about this node's last committed entry. */
+  /**
+   * Builds the claim that the leader is to compare with its log: this node's last committed entry,
+   * or the conflicting entry if a conflict is already known.
+   */
   Claim claim(CommittedEntry last) {
     return new Claim(conflict.map(Conflict::entry).orElse(last), conflict.isPresent());
   }
 
-  /** Takes the responses to a claim. Returns whether a leader has compared it with its log. */
+  /**
+   * Records a conflict if a leader's response reports that it lacks the claimed entry. Returns
+   * whether any leader compared the claim with its log.
+   */
   boolean note(Claim claim, Collection<Response> responses) {
     responses.stream()
         .filter(response -> response.comparison() == Comparison.CONFLICT)
@@ -72,9 +85,9 @@ final class ConflictCheck {
   }
 
   /**
-   * Has each new leader compare its log, and suspends the group after a conflict. The requests then
-   * continue, so that every later leader reports the conflict too. To be called in each round.
-   *
+   * Has each new leader compare this node's last committed entry with its log, and suspends the
+   * Raft group on this node if they conflict. The requests continue afterwards, so that every later
+   * leader reports the conflict too. The supervisor calls this in each round.
    * @return whether the group is suspended
    */
   boolean suspends(RatisGroup group, Voters voters) throws IOException {
@@ -122,7 +135,10 @@ final class ConflictCheck {
     }
   }
 
-  /** The conflict and the ways out of it, if one was found. */
+  /**
+   * Returns a message for the operator that describes the conflict with the leader's log and its
+   * remedies, or empty if there is no conflict.
+   */
   Optional<String> obstacle() {
     return conflict.map(found ->
         ("this node has committed metadata that the active controller, node %s, lacks (entry %s of"

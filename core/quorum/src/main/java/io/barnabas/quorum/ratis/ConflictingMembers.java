@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 final class ConflictingMembers {
   private static final int MAX_NODES = 1_000;
 
-  /** A conflict outlasts the stop of its node, which both remedies begin with, for so long. */
+  /**
+   * How long the leader keeps reporting a conflict after the node last mentioned it. Both remedies
+   * begin with stopping that node, and the report must outlast that.
+   */
   private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(30);
 
   private record Report(int epoch, long atNanos) {}
@@ -37,8 +40,9 @@ final class ConflictingMembers {
   }
 
   /**
-   * Compares a node's claim with the log, if this node leads. May wait for the other voters.
-   *
+   * Checks whether this leader's log contains another node's last committed entry, and records the
+   * result. Returns NONE if this node does not lead. May block while the other voters confirm the
+   * leadership.
    * @throws IOException if this node cannot confirm that it leads, or cannot read its log
    */
   Comparison compare(RatisGroup group, int nodeId, Claim claim) throws IOException {
@@ -59,7 +63,11 @@ final class ConflictingMembers {
     return Comparison.NO_CONFLICT;
   }
 
-  /** A deposed leader may lack committed entries, so a majority has to confirm this one. */
+  /**
+   * Returns whether this leader's log lacks the entry that a member has committed. Before returning
+   * true it has a majority confirm its leadership, because a deposed leader may legitimately lack
+   * committed entries.
+   */
   private boolean lacks(RatisGroup group, Claim claim) throws IOException {
     try {
       var log = Objects.requireNonNull(group.node().division()).getRaftLog();
@@ -73,7 +81,10 @@ final class ConflictingMembers {
     }
   }
 
-  /** Returns whether the conflict is new. */
+  /**
+   * Records that a node's committed entries conflict with this leader's log. Returns whether the
+   * conflict was not recorded before.
+   */
   private synchronized boolean add(int nodeId, int epoch) {
     List<Integer> known = in(epoch);
     if (known.size() >= MAX_NODES && !known.contains(nodeId)) {
@@ -86,7 +97,10 @@ final class ConflictingMembers {
     reports.remove(nodeId);
   }
 
-  /** The IDs of the nodes in conflict, in order. Those of earlier epochs report again. */
+  /**
+   * Returns the sorted IDs of the nodes whose committed entries conflict with the leader's log.
+   * Discards expired reports and those from before the given epoch; such nodes report again.
+   */
   synchronized List<Integer> in(int epoch) {
     long nowNanos = clock.nanoTime();
     reports.values().removeIf(it -> it.epoch() < epoch || nowNanos - it.atNanos() > KEEP_NANOS);

@@ -9,14 +9,21 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * Keeps controllers with empty directories from bootstrapping a new cluster while a broker of their
- * earlier cluster asks for them: their disks are probably not mounted. Thread-safe.
+ * Prevents controllers with empty directories from bootstrapping a new cluster while a broker of
+ * their previous cluster is contacting them. In that case their disks are probably not mounted.
+ * Thread-safe.
  */
 final class EarlierCluster {
-  /** A broker that waits for its controllers asks for them at least once a second. */
+  /**
+   * How long a controller waits for requests from brokers of a previous cluster before it may
+   * bootstrap. A waiting broker contacts its controllers at least once a second.
+   */
   private static final long LISTEN_NANOS = 3_000_000_000L;
 
-  /** After so long without a request, the broker has been stopped. */
+  /**
+   * How long a request from a broker of a previous cluster blocks a bootstrap. After this time
+   * without a request, the broker counts as stopped.
+   */
   private static final long REMEMBER_NANOS = 10_000_000_000L;
 
   private record Heard(int nodeId, UUID clusterId, long atNanos) {}
@@ -24,7 +31,7 @@ final class EarlierCluster {
   private final Clock clock;
   private final RatisOptions options;
 
-  /** Empty until the port is open. */
+  /** The time at which the quorum's port was opened, or empty if it is not open yet. */
   private volatile OptionalLong listensSinceNanos = OptionalLong.empty();
 
   private volatile Optional<Heard> last = Optional.empty();
@@ -34,12 +41,18 @@ final class EarlierCluster {
     this.options = options;
   }
 
-  /** Notes that the port is open. */
+  /**
+   * Records that the quorum's port is now open, which starts the wait for brokers of a previous
+   * cluster.
+   */
   void listens() {
     listensSinceNanos = OptionalLong.of(clock.nanoTime());
   }
 
-  /** A voter is left out: its own response says whether it has a cluster. */
+  /**
+   * Records a request from a node that already belongs to a cluster. Voters are ignored, because
+   * their own responses say whether they have a cluster.
+   */
   void heard(MembershipQuery query) {
     if (options.voters().stream().anyMatch(voter -> voter.nodeId() == query.member().nodeId())) {
       return;
@@ -50,7 +63,10 @@ final class EarlierCluster {
         .ifPresent(heard -> last = Optional.of(heard));
   }
 
-  /** Why no cluster must be bootstrapped now; empty if one may. */
+  /**
+   * Returns why no new cluster may be bootstrapped now: a broker of a previous cluster has recently
+   * made contact, or the initial wait for such brokers is not over. Returns empty otherwise.
+   */
   Optional<String> objection() {
     long nowNanos = clock.nanoTime();
     return last.filter(heard -> nowNanos - heard.atNanos() < REMEMBER_NANOS)
@@ -71,9 +87,10 @@ final class EarlierCluster {
   }
 
   /**
-   * A controller that is a broker, too, does not wait: its own partitions show such a cluster. The
-   * only bootstrap server does, as it cannot ask the voters that have joined it since. A controller
-   * with the plan of a takeover has its cluster's metadata.
+   * Returns whether this controller is still in its initial wait for brokers of a previous cluster.
+   * A controller that is also a broker skips the wait, because its own partitions would reveal such
+   * a cluster; but the only bootstrap server always waits, since it cannot query voters that joined
+   * later. A controller with a takeover plan skips it too, because it has its cluster's metadata.
    */
   private boolean isListening(long nowNanos) {
     boolean asksNoOther = options.hasBootstrapServers() && options.voters().size() == 1;

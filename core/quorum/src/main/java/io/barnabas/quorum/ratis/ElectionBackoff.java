@@ -8,29 +8,38 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Decides by which factor this node stretches its election timeouts. It is the larger of two. For
- * one thread.
- *
+ * Computes the factor by which this node lengthens its election timeouts. It is the larger of two
+ * factors. Not thread-safe.
  * <ul>
- *   <li>An election that takes longer than the timeout is interrupted by the next one, which costs
- *       more fsyncs. So one factor doubles when elections follow each other or a vote is slow to
- *       store, and halves after a calm time.
- *   <li>A leader on an overloaded machine pauses now and then. So the other factor follows how late
- *       this node's threads wake, and falls as soon as they are punctual again.
+ * <li>An election that takes longer than the timeout is interrupted by the next one, which costs
+ * more fsyncs. So the election factor doubles when elections follow each other or a vote is slow to
+ * store, and halves after a calm period.
+ * <li>A leader on an overloaded machine pauses now and then. So the load factor follows how late
+ * this node's threads wake up, and falls as soon as they are on time again.
  * </ul>
  */
 final class ElectionBackoff {
   private static final int MAX_FACTOR = 16;
 
-  /** With the default setting, this gives about the timeout of Kafka's voters. */
+  /**
+   * The largest factor by which CPU load lengthens the election timeouts. With the default setting,
+   * it gives about the timeout of Kafka's voters.
+   */
   private static final int MAX_LOAD_FACTOR = 8;
 
   private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Beside 30 busy loops threads woke 5 ms late on average, and processes paused for a second. */
+  /**
+   * The ratio of the longest expected process pause to the average wake-up delay of threads.
+   * Measured beside 30 busy loops: threads woke 5 ms late on average, and processes paused for a
+   * second.
+   */
   private static final int PAUSE_PER_LATENESS = 256;
 
-  /** Keeps one long pause from dominating the average. */
+  /**
+   * The cap on one measured wake-up delay, which keeps a single long pause from dominating the
+   * average.
+   */
   private static final long MAX_LATENESS_NANOS = TimeUnit.MILLISECONDS.toNanos(12);
 
   private static final int AVERAGED_ROUNDS = 16;
@@ -43,12 +52,15 @@ final class ElectionBackoff {
   private long latenessNanos;
   private int loadFactor = 1;
 
-  /** Begins with a factor of 1 for this shortest election timeout. */
+  /** Starts with a factor of 1, that is, with the configured minimum election timeout. */
   ElectionBackoff(int electionTimeoutMinMs) {
     timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMinMs);
   }
 
-  /** Stretches the timeouts of a running group. To be called in each round. */
+  /**
+   * Recomputes the factor for the election timeouts and applies it to the running Raft group. The
+   * supervisor calls this in each round.
+   */
   void look(RatisGroup group, RaftServer.Division division, long lateNanos, long nowNanos) {
     long currentTerm = division.getInfo().getCurrentTerm();
     boolean led = group.leadership().leaderId().isPresent();
@@ -57,8 +69,7 @@ final class ElectionBackoff {
   }
 
   /**
-   * Returns the factor.
-   *
+   * Updates and returns the factor for the election timeouts from one round's observations.
    * @param led whether a leader is known
    * @param lateNanos by how much this round began late; negative if early
    * @param voteNanos the longest time that storing a vote has taken since the last round
@@ -77,7 +88,11 @@ final class ElectionBackoff {
     return Math.max(electionFactor, loadFactor);
   }
 
-  /** A new term needs a majority in the pre-vote, so a node that lacks its peers sees none. */
+  /**
+   * Doubles the election factor if elections follow each other quickly or storing a vote was slow,
+   * and halves it after a calm period. A node that cannot reach its peers sees no elections,
+   * because a new term needs a majority in the pre-vote.
+   */
   private void followElections(long currentTerm, long voteNanos, long nowNanos) {
     boolean isNewTerm = term.isPresent() && term.getAsLong() != currentTerm;
     boolean followsAnother = electedNanos.stream().anyMatch(nanos -> isRecent(nanos, nowNanos));
@@ -94,12 +109,19 @@ final class ElectionBackoff {
     }
   }
 
-  /** The longer the timeouts, the further apart are the elections of one storm. */
+  /**
+   * Returns whether the given time is within the calm period before now. That period grows with the
+   * timeouts, because longer timeouts spread repeated elections further apart.
+   */
   private boolean isRecent(long nanos, long nowNanos) {
     return nowNanos - nanos < CALM_NANOS + 2 * timeoutNanos * factor();
   }
 
-  /** Without a leader to protect the factor does not rise, so a busy start is not delayed. */
+  /**
+   * Updates the load factor from the average delay with which this node's threads wake up. The
+   * factor does not rise while there is no leader, so that a startup on a busy machine is not
+   * delayed.
+   */
   private void followLoad(boolean led, long lateNanos) {
     if (lateNanos >= 0) {
       latenessNanos += (Math.min(lateNanos, MAX_LATENESS_NANOS) - latenessNanos) / AVERAGED_ROUNDS;

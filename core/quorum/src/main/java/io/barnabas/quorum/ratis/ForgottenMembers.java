@@ -7,16 +7,23 @@ import java.io.IOException;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Ends this node's leadership if Ratis sends nothing to a member any more. The next leader sends to
- * all members. For the supervisor's thread.
+ * Ends this node's leadership if Ratis has stopped replicating to a member, because a new leader
+ * replicates to all members again. Only the supervisor's thread may use this class.
  */
 final class ForgottenMembers {
-  /** A state that is seen in fewer rounds than this may pass by itself. */
+  /**
+   * The number of consecutive supervisor rounds for which a member must be left out of replication
+   * before the leader steps down. A shorter gap may resolve itself.
+   */
   private static final int MIN_ROUNDS = 5;
 
   private int rounds;
 
-  /** To be called in each round. Returns whether it has tried to end the leadership. */
+  /**
+   * Transfers the leadership, or restarts Raft on an only voter, if a member has been left out of
+   * replication for several rounds. Returns whether it tried to. The supervisor calls this in each
+   * round.
+   */
   boolean endLeadership(
       RatisGroup group, ReplicationProgress progress, RaftServer.Division division)
       throws IOException {

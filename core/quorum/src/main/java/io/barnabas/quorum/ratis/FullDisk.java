@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 
 /**
- * Takes a node through a full disk. Ratis accepts no entry after a write has failed, so its group
- * is stopped, and started again once there is space. For one thread at a time.
+ * Handles a full metadata disk. Ratis accepts no entry after a write has failed, so the Raft group
+ * is stopped and restarted once there is space. Not thread-safe.
  */
 final class FullDisk {
   private static final long PAUSE_NANOS = 100_000_000L;
@@ -29,10 +29,10 @@ final class FullDisk {
   }
 
   /**
-   * Starts a group for the first time in this process, and waits for space if it has to.
-   *
-   * @param votes whether this node has a vote, as far as its disk says
-   * @param isClosed ends the wait
+   * Starts the Raft group for the first time in this process. If the disk is full, retries when
+   * there is space.
+   * @param votes whether this node is a voter according to its files
+   * @param isClosed ends the wait for space when it returns true
    */
   void start(RatisGroup group, boolean votes, BooleanSupplier isClosed) throws IOException {
     while (true) {
@@ -53,7 +53,10 @@ final class FullDisk {
     }
   }
 
-  /** To be called in each round. Returns whether the group is stopped for lack of space. */
+  /**
+   * Suspends the Raft group after a write has failed on a full disk, and resumes it once there is
+   * space. Returns whether it is still suspended. The supervisor calls this in each round.
+   */
   boolean suspends(RatisGroup group) throws IOException {
     if (!group.lacksSpace()) {
       reserve.replenish();
@@ -79,7 +82,7 @@ final class FullDisk {
     return hasSpace;
   }
 
-  /** Waits for a write of the reserve that is under way. */
+  /** Waits until any running write of the file that reserves disk space has finished. */
   void close() {
     reserve.awaitWriter();
   }

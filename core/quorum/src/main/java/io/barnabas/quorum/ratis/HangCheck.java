@@ -10,18 +10,24 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that Ratis's server hangs on this node, so that it has to begin anew. The server hangs if
- * it does not finish a request, take a proposal, or flush entries. It may hang if it hears no
- * leader and sees no election although the other voters run. A restart costs processor time and
- * fsyncs, and does not help against an overloaded machine. So each one doubles the wait for the
- * next, and a silence must last for at least five of the stretched election timeouts. For one
- * thread.
+ * Detects that the Ratis server on this node hangs and must be restarted. Not thread-safe.
+ * <p>The server hangs if it does not finish a request, accept a proposal, or flush entries. It may
+ * also hang if it has no contact with a leader and sees no election although the other voters run.
+ * A restart costs processor time and fsyncs, and does not help on an overloaded machine. So each
+ * restart doubles the wait before the next, and a silence must last for at least five of the
+ * lengthened election timeouts.
  */
 public final class HangCheck {
-  /** Raft finds a leader within a few election time-outs. */
+  /**
+   * The number of election timeouts without progress after which Ratis counts as hung. A healthy
+   * Raft group elects a leader within a few.
+   */
   private static final int HUNG_TIMEOUTS = 20;
 
-  /** After a process was frozen, Raft looks hung until its threads have had their turn. */
+  /**
+   * The number of consecutive supervisor rounds in which Ratis must appear hung before it is
+   * restarted. After a process was frozen, it appears hung until its threads have run again.
+   */
   static final int HUNG_ROUNDS = 20;
 
   private static final long MILLISECOND_NANOS = 1_000_000L;
@@ -31,10 +37,15 @@ public final class HangCheck {
   private final Clock clock;
   private final long hungNanos;
 
-  /** For so long, the server may be busy or hear no leader. */
+  /**
+   * How long the Ratis server may currently be stuck or without a leader before it counts as hung.
+   * It doubles with each restart.
+   */
   private long patienceNanos;
 
-  /** When the server began anew because it seemed to hang, or when this check began. */
+  /**
+   * The time of the last restart because of a hang, or of this object's creation if there was none.
+   */
   private long beganNanos;
 
   private long term;
@@ -55,8 +66,8 @@ public final class HangCheck {
   }
 
   /**
-   * To be called in each round.
-   *
+   * Samples how long the Ratis server has been stuck or without a leader. The supervisor calls this
+   * in each round.
    * @param led whether a leader is known
    */
   void look(RatisGroup group, RaftServer.Division division, boolean led) {
@@ -76,11 +87,11 @@ public final class HangCheck {
   }
 
   /**
-   * The same.
-   *
+   * Updates the counts of consecutive rounds in which the Ratis server was stuck or without a
+   * leader for too long.
    * @param led whether a leader is known
-   * @param busyNanos for how long the server has not finished what it was given
-   * @param unledNanos for how long no leader was heard; 0 on the leader
+   * @param busyNanos for how long the server has not finished its current work
+   * @param unledNanos the time since the last request from a leader; 0 on the leader
    */
   void look(boolean led, long currentTerm, long busyNanos, long unledNanos) {
     long now = clock.nanoTime();
@@ -96,15 +107,16 @@ public final class HangCheck {
       patienceNanos = hungNanos;
     }
     if (unledRounds == 0) {
-      // A response counts only for the silence in which it was asked for.
+      // The silence has ended, so a pending response from the other voters about it is obsolete.
       asked = null;
     }
   }
 
   /**
-   * Why the server has to begin anew now; nothing if it does not. The caller restarts it.
-   *
-   * @param others asks the other voters whether this node should hear a leader, and why
+   * Returns the reason why the Ratis server must be restarted now, or empty if it need not be. The
+   * caller must do the restart.
+   * @param others queries the other voters, and yields a reason if this node should be in contact
+   * with a leader
    */
   Optional<String> find(Supplier<CompletableFuture<Optional<String>>> others) {
     Optional<String> reason = Optional.empty();

@@ -7,35 +7,43 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Notices that the disk of the node that leads hangs, while those of the others do not. Ratis
- * commits nothing that is not on the leader's own disk, however many others have it, and the others
- * hear from the leader all the while: nothing would be decided until that disk responds. For one
- * thread.
+ * Detects that the disk of the quorum's leader hangs while the other voters' disks work. Ratis
+ * commits no entry that is not on the leader's own disk, and the followers keep receiving
+ * heartbeats, so nothing would be committed until that disk responds. Not thread-safe.
  */
 final class LeaderDisk {
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-  /** The others do better if they were this many times as quick. */
+  /**
+   * The leader's disk counts as hung only if it has taken this many times as long for an entry as
+   * the other voters did.
+   */
   private static final int BETTER_FACTOR = 4;
 
-  /** A handover is dear on an overloaded machine, but until then no broker can be fenced. */
+  /**
+   * The largest factor by which the wait for the leader's disk is lengthened. Transferring the
+   * leadership is expensive on an overloaded machine, but until it happens no broker can be fenced.
+   */
   private static final int MAX_FACTOR = 4;
 
   private boolean waits;
   private long flushedIndex;
   private long sinceNanos;
 
-  /** How long the others took for the entry that this node waits for. */
+  /**
+   * How long a majority of the other voters took to store the entry that this leader has not
+   * flushed yet, or empty if they have not stored it.
+   */
   private OptionalLong othersNanos = OptionalLong.empty();
 
   /**
-   * Whether an entry has not come to the disk for long, and much longer than on the other voters.
-   * Says so once, and again each time that it has gone on for as long.
-   *
+   * Returns whether the leader's next entry has remained unflushed for a long time, and for much
+   * longer than on the other voters. Returns true once, and again each time that the same wait has
+   * elapsed.
    * @param flushed the index of the last entry that is on the disk
-   * @param last the index of the last entry that is to be there
+   * @param last the index of the last entry in the log
    * @param isOnOthers whether a majority without this node has the entry after the flushed one
-   * @param factor stretches the patience, as it does the election timeouts
+   * @param factor lengthens the allowed wait, as it does the election timeouts
    */
   boolean hangs(long flushed, long last, boolean isOnOthers, int factor, long nowNanos) {
     if (flushed >= last) {
@@ -61,12 +69,15 @@ final class LeaderDisk {
     return true;
   }
 
-  /** This node does not lead. */
+  /** Resets the measurement of the disk's delay. Called while this node is not the leader. */
   void forget() {
     waits = false;
   }
 
-  /** Whether this node leads, and should hand over because of its disk. For each round. */
+  /**
+   * Returns whether this node is the leader and should transfer its leadership because its disk
+   * hangs. The supervisor calls this in each round.
+   */
   boolean hangs(RaftServer.Division division, int factor, long nowNanos) {
     TermIndex last =
         division.getInfo().isLeader() ? division.getRaftLog().getLastEntryTermIndex() : null;

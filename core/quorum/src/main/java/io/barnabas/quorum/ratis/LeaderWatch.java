@@ -24,23 +24,25 @@ import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices the end of the leader's process at once, while Raft alone waits for the leader's silence.
- * Each voter keeps a call to the leader open. When the call breaks and no process listens at the
- * leader's address, one voter stands for election without waiting. It is the voter with the longest
- * log, as it would not vote for the others; of equals, it is the one with the lowest id. The others
- * keep to Raft's time-out, since a lost election makes all voters wait anew. A leader that this
- * node could never reach is not judged.
- *
- * <p>The election comes early, but needs a majority as any other. It does not ask first whether
- * others hear the leader, so reads must not rely on a leader's lease. For the supervisor's thread,
- * except for the reports of calls.
+ * Detects at once that the leader's process has ended, whereas Raft alone waits for an election
+ * timeout. Each voter keeps a gRPC call to the leader open. When the call breaks and no process
+ * listens at the leader's address, one voter starts an election immediately. That is the voter with
+ * the longest log, since it would not vote for the others; ties go to the lowest id. The other
+ * voters keep to Raft's timeout, because a lost election makes all voters wait again. A leader that
+ * this node could never reach is not considered dead.
+ * <p>The early election needs a majority like any other. It skips the pre-vote, so reads must not
+ * rely on a leader's lease. Only the supervisor's thread may use this class, except for the
+ * callbacks of the calls.
  */
 final class LeaderWatch {
   private static final long REACHABLE_TIMEOUT_MS = 500;
 
   private static final int MAX_ATTEMPTS = 10;
 
-  /** A call that breaks though the leader is there is not made again at once. */
+  /**
+   * The delay before the watch call is reopened after it broke although the leader may still be
+   * running.
+   */
   private static final long AGAIN_NANOS = 1_000_000_000L;
 
   private final QuorumMember self;
@@ -52,7 +54,7 @@ final class LeaderWatch {
     NONE,
     /** No process listens at the leader's address. */
     GONE,
-    /** The leader may be there. */
+    /** The call to the leader broke, but the leader may still be running. */
     BROKEN
   }
 
@@ -62,16 +64,24 @@ final class LeaderWatch {
     private final long term;
     private MembershipRpc.@Nullable Watch call;
 
-    /** Whether a call to it was ever open. */
+    /**
+     * Whether a watch call to this leader was ever open. A leader that was never reached is not
+     * considered dead.
+     */
     private volatile boolean reached;
 
     private volatile End end = End.NONE;
     private volatile long endNanos;
 
-    /** Whether this node is the one to stand; not asked yet while it is null. */
+    /**
+     * Completes with whether this node should start the early election, or null if the other voters
+     * have not been queried yet.
+     */
     private @Nullable CompletableFuture<Boolean> first;
 
-    /** Whether this node stood for election because the leader was gone. */
+    /**
+     * Whether this node has already started an early election because this leader's process ended.
+     */
     private boolean stood;
 
     Watched(RaftPeerId leader, long term, boolean reached) {
@@ -84,9 +94,9 @@ final class LeaderWatch {
   private volatile @Nullable Watched watched;
 
   /**
-   * Watches no leader yet.
-   *
-   * @param responseTimeoutMs another voter that is silent for longer is not expected to stand
+   * Creates a watch that is not connected to any leader yet.
+   * @param responseTimeoutMs another voter that does not respond within this time is not expected
+   * to start an election
    */
   LeaderWatch(QuorumMember self, MembershipRpc rpc, Clock clock, long responseTimeoutMs) {
     this.self = self;
@@ -95,7 +105,11 @@ final class LeaderWatch {
     this.responseTimeoutMs = responseTimeoutMs;
   }
 
-  /** To be called every now and then, and whenever the group has news. */
+  /**
+   * Keeps a watch call open to the current leader, and starts an early election if the leader's
+   * process has ended and this node is the best candidate. The supervisor calls this periodically
+   * and after each event in the Raft group.
+   */
   void look(RatisGroup kept, RaftServer.Division division) {
     RaftPeerId leader = division.getInfo().getLeaderId();
     long term = division.getInfo().getCurrentTerm();
@@ -147,8 +161,9 @@ final class LeaderWatch {
   }
 
   /**
-   * A connection that breaks says little if another one can be made. One that is made while the
-   * process ends breaks as well, and is tried again.
+   * Probes the leader's address after the watch call broke. Only a refused connection proves that
+   * its process has ended. A connection that is opened while the process is ending breaks too, so
+   * the probe is retried.
    */
   private void checkReachable(RatisGroup kept, Watched broken, QuorumMember member, int attempt) {
     var _ =
@@ -166,7 +181,10 @@ final class LeaderWatch {
             });
   }
 
-  /** Whether no other voter goes before this node; not as long as that is not known. */
+  /**
+   * Returns whether this node is the voter that should start the early election. Returns false
+   * while the other voters' responses are outstanding.
+   */
   private boolean isFirst(RatisGroup kept, RaftServer.Division division, Watched gone) {
     CompletableFuture<Boolean> asked = gone.first;
     if (asked == null) {
@@ -193,7 +211,11 @@ final class LeaderWatch {
     return first;
   }
 
-  /** A voter whose response is lost counts as if its log ended where this node's does. */
+  /**
+   * Returns whether another voter has priority over this node for the early election, by a longer
+   * log or else a lower id. An unreachable or late voter has none; a voter whose response was lost
+   * counts as having an equal log.
+   */
   private boolean goesFirst(
       QuorumMember other, @Nullable Response response, @Nullable Throwable failure, LogEnd own) {
     if (failure != null
@@ -208,7 +230,11 @@ final class LeaderWatch {
     return MembershipQuery.of(Kind.GREET, kept.cluster(), self);
   }
 
-  /** As if the leader had handed over to this node, which Ratis believes only of its own term. */
+  /**
+   * Starts an election on this node at once, by faking a leadership transfer from the former
+   * leader. The request carries this node's own last entry, because Ratis accepts it only for its
+   * own term.
+   */
   static void stand(RaftServer.Division division, RaftPeerId leader) {
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
     try {
@@ -232,7 +258,10 @@ final class LeaderWatch {
     }
   }
 
-  /** Whether a call to the leader is open, so that its end would be noticed. For any thread. */
+  /**
+   * Returns whether a watch call to the leader is open, so that the end of its process would be
+   * detected at once. Any thread may call this.
+   */
   boolean isOpen() {
     Watched now = watched;
     return now != null && now.end == End.NONE && Objects.requireNonNull(now.call).isOpen();

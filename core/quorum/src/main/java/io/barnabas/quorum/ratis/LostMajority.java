@@ -42,22 +42,25 @@ public final class LostMajority {
   }
 
   public enum State {
-    /** No process listens at its address. */
+    /** No process listens at the voter's address. */
     SILENT,
-    /** It runs with an empty directory, and waits for the cluster. */
+    /** The voter runs with an empty metadata directory, and waits for the cluster. */
     EMPTY,
-    /** It runs, and has the cluster's metadata, or does not say that it has not. */
+    /**
+     * The voter's process runs, and either has the cluster's metadata or did not respond to the
+     * query.
+     */
     RUNNING
   }
 
-  /** Another voter. */
+  /** Another voter of the quorum, with its address and whether it is running. */
   public record Other(int nodeId, String host, int port, State state) {}
 
   /**
-   * Reads what the directory has.
-   *
-   * @return nothing if it belongs to no cluster of several nodes, or is about to join one
-   * @throws IOException if it is another node's, or damaged; the message is for the operator
+   * Reads the metadata directory of a stopped node, in preparation for a re-bootstrap.
+   * @return empty if the directory belongs to no quorum, or has no Raft log yet
+   * @throws IOException if the directory is another node's, or corrupt; the message is for the
+   * operator
    */
   public static Optional<LostMajority> read(World world, RatisOptions options) throws IOException {
     RatisGlobals.configure();
@@ -76,7 +79,10 @@ public final class LostMajority {
     }
   }
 
-  /** Asks the other voters whether they are there. */
+  /**
+   * Contacts each other voter, and returns whether it is down, running with an empty directory, or
+   * running otherwise.
+   */
   public List<Other> others() {
     Map<Integer, Voter> byNode = new LinkedHashMap<>();
     stored.voters().forEach(each -> byNode.put(each.nodeId(), Voter.of(each)));
@@ -109,30 +115,35 @@ public final class LostMajority {
     return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
 
-  /** What the directory has. */
+  /** Returns the snapshot and entries in this node's metadata directory. */
   public StoredEntries stored() {
     return stored;
   }
 
-  /** The epoch of the last entry here: of two nodes, the one with the higher epoch has more. */
+  /**
+   * Returns the epoch of the last entry in this node's Raft log. Of two nodes, the one with the
+   * higher epoch has the newer metadata.
+   */
   public long lastEpoch() {
     return stored.end().term();
   }
 
-  /** The number of the last entry: of two nodes with one epoch, the higher one has more. */
+  /**
+   * Returns the index of the last entry in this node's Raft log. Of two nodes with the same last
+   * epoch, the one with the higher index has the newer metadata.
+   */
   public long lastEntry() {
     return stored.end().index();
   }
 
   /**
-   * Re-bootstraps the cluster: when this returns, it begins with this directory and this node as
-   * its only voter, and the others join it. A crash before leaves everything as it was.
-   *
-   * @return the number of the bootstrap, 1 for the first one after the cluster's beginning
+   * Re-bootstraps the cluster from this directory, with this node as its only voter; the other
+   * nodes join later. A crash before this returns leaves everything as it was.
+   * @return the new generation's number, which is 1 for a cluster's first re-bootstrap
    */
   public int rebootstrap() throws IOException {
-    // The next start sets the earlier files aside: if that failed here, the cluster would be
-    // re-bootstrapped all the same.
+    // The previous files are set aside only at the next startup. A failure to do so now would be
+    // reported although the cluster is already re-bootstrapped.
     return NewGroup.rebootstrap(options, cluster, stored).generation().number();
   }
 }

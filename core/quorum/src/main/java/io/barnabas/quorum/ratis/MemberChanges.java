@@ -37,26 +37,25 @@ import org.apache.ratis.util.JavaUtils;
 import org.slf4j.Logger;
 
 /**
- * Changes of the members, carried out by the leader, one at a time. Each is one change of Raft's
- * configuration, made only if it has not changed meanwhile. Calls wait until the change is
- * committed.
- *
- * <p>No single change makes a voter a listener, or a listener a voter. While such a change is under
- * way, a newly elected node cannot lead: Ratis (3.3.0) tries to send to that member in both roles,
- * and fails. So the node is no member between its two roles. A node that has lost its vote, or is
- * between its roles when a leader ends, asks to follow (see {@link QuorumSupervisor}).
- *
- * <p>A leader may keep sending to one that is no member any more: if its sender fails while the
- * member is taken out, Ratis starts it again (3.3.0). From then on it fails at having that one as a
- * member, and, as that change is never taken back, at any other. The next leader is free of that,
- * so this one hands over, or begins anew if there is no other voter.
+ * Changes the quorum's members on the leader, one change at a time. Each is a compare-and-set of
+ * Raft's configuration, and calls block until it is committed.
+ * <p>No single change turns a voter into an observer (a listener in Ratis) or the reverse. During
+ * such a change a newly elected node could not lead: Ratis (3.3.0) tries to replicate to that
+ * member in both roles, and fails. So the node is removed between its two roles. A node that has
+ * lost its vote, or is between roles when the leader changes, requests to join as an observer (see
+ * {@link QuorumSupervisor}).
+ * <p>A leader may keep replicating to a removed member, because Ratis (3.3.0) restarts a sender
+ * that fails during the removal. That leader then fails to add the member again, and every later
+ * change too, since the failed one is never rolled back. So it transfers its leadership, or
+ * restarts Raft if there is no other voter.
  */
 final class MemberChanges {
   private static final Logger LOG = QuorumLogger.LOG;
 
   /**
-   * A new member that restarts while it is brought up may leave the change under way for ever, and
-   * no other can be begun. Longer than sending it the cluster's state takes.
+   * The time after which an unfinished change of members restarts Raft. A new member that restarts
+   * while catching up can leave the change pending forever, which blocks all others. The limit is
+   * longer than sending the cluster's state takes.
    */
   private static final long CHANGE_LIMIT_NANOS = 60_000_000_000L;
 
@@ -67,14 +66,13 @@ final class MemberChanges {
   private final ClientId clientId = ClientId.randomId();
   private final ReentrantLock changing = new ReentrantLock();
 
-  // While changing.
+  // The following fields are guarded by the lock that serialises changes.
   private long lastCallId;
   private boolean stuck;
 
   /**
-   * Of a leader.
-   *
-   * @param group exists once changes are asked for
+   * Creates the object through which this node changes the members while it leads.
+   * @param group supplies the Raft group, which exists by the time that a change is requested
    */
   MemberChanges(
       World world, RaftNode node, ReplicationProgress progress, Supplier<RatisGroup> group) {
@@ -99,11 +97,10 @@ final class MemberChanges {
   }
 
   /**
-   * Has a node as a member: it follows, or, if it is to vote and was a voter with another
-   * directory, takes that one's place as soon as it has caught up. A member without a vote may come
-   * back at another address.
-   *
-   * @param invited whether it was promised a vote, so that it needs no former voter's place
+   * Handles a node's request to join. A new node becomes an observer, and an observer may change
+   * its address. An observer that asks for a vote is promoted once it has caught up, if it was
+   * invited or replaces the same node's voter with another directory.
+   * @param invited whether the node is entitled to a vote without replacing a former voter
    */
   void join(QuorumMember member, boolean vote, boolean invited) throws IOException {
     begin();
@@ -141,8 +138,9 @@ final class MemberChanges {
   }
 
   /**
-   * Two machines with one node id would take each other's place for ever. At one address there is
-   * only one of them, which responds for what it was with its former disk as well.
+   * Throws if a member with the joining node's id still responds at another address, because two
+   * machines with one node id would replace each other forever. A member at the same address is
+   * ignored: that is the joining node itself, with its former disk.
    */
   private void checkNotRunning(Configuration now, QuorumMember member) throws MembershipException {
     Stream<QuorumMember> sameNode =
@@ -170,7 +168,10 @@ final class MemberChanges {
     }
   }
 
-  /** As {@link Quorum#addVoter}. */
+  /**
+   * Promotes a caught-up observer to a voter, and blocks until the change is committed. It replaces
+   * the voter with the same node id and another directory, if there is one.
+   */
   void addVoter(QuorumMember member) throws IOException {
     begin();
     try {
@@ -214,8 +215,8 @@ final class MemberChanges {
   }
 
   /**
-   * As {@link Quorum#removeVoter}, of another node than this one. If it runs, it asks to follow
-   * from then on.
+   * Removes a voter other than this node, and blocks until the change is committed. If the removed
+   * node is running, it then requests to join as an observer.
    */
   void removeVoter(int nodeId, UUID directoryId) throws IOException {
     begin();
@@ -231,7 +232,10 @@ final class MemberChanges {
     }
   }
 
-  /** Fails if there is no such voter, or if it is the last one. */
+  /**
+   * Returns the voter with this node id and directory id. Throws if there is no such voter, or if
+   * it is the only one and so cannot be removed.
+   */
   QuorumMember existing(int nodeId, UUID directoryId) throws IOException {
     return existing(configuration(), nodeId, directoryId);
   }
@@ -334,12 +338,15 @@ final class MemberChanges {
     return new IOException("The change of members failed: " + failure.getMessage(), failure);
   }
 
-  /** What is to be said of that. */
+  /**
+   * Ends this node's leadership after Ratis failed to change the members, by a transfer or, for an
+   * only voter, a restart of Raft. Returns the message for the requester.
+   */
   private String leadNoLonger(RuntimeException failure) {
     if (stuck) {
       LOG.info("The quorum's members can still not be changed: {}", failure.getMessage());
     } else {
-      // Common when two nodes join at once, and the next leader goes on with it.
+      // This is common when two nodes join at once, and the next leader completes the change.
       LOG.info("This leader cannot change the quorum's members, so its leadership ends");
       LOG.debug("The failure of Ratis", failure);
     }

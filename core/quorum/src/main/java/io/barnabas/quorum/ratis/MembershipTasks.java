@@ -28,14 +28,16 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests to the other nodes that the supervisor does not wait for: whether they belong to the
- * same cluster, and whether they take this node as a member. For the supervisor's thread, which
- * calls again for the responses.
+ * Sends the supervisor's asynchronous requests to other nodes: whether they belong to the same
+ * cluster, and whether they accept this node as a member. Only the supervisor's thread may use it,
+ * and it collects the responses by calling again in later rounds.
  */
 final class MembershipTasks {
   private static final long ASK_TIMEOUT_MS = 8_000;
 
-  /** A voter that is silent for so long at its address may take a new one. */
+  /**
+   * How long a voter must fail to respond at its known address before its new address is accepted.
+   */
   private static final long MOVE_TIMEOUT_MS = 3_000;
 
   private static final long AGAIN_NANOS = 1_000_000_000L;
@@ -53,7 +55,7 @@ final class MembershipTasks {
   private @Nullable CompletableFuture<String> joining;
   private long askedToJoinNanos;
 
-  /** Whether the leader said last that this node has the vote that it was promised. */
+  /** Whether the leader accepted this node's last request for the vote to which it was invited. */
   private boolean granted;
 
   MembershipTasks(
@@ -70,14 +72,15 @@ final class MembershipTasks {
   }
 
   /**
-   * Whether the voters belong to another cluster, or to another bootstrap of this one. To be called
-   * while no leader is known, and always in a later bootstrap: the earlier one may still be served.
-   *
+   * Polls the voters to check whether they belong to another cluster, or to another generation of
+   * this one. Call it while no leader is known, and always after a re-bootstrap, because the
+   * earlier generation may still be running.
    * @param led whether a leader is known
-   * @param abandoned whether there was no leader for so long that no controller is just being
-   *     restarted
-   * @return why it may be that there is no leader; nothing if nothing was heard that says so
-   * @throws IOException if most of them do, so that this node is not where it should be
+   * @param abandoned whether there has been no leader for longer than a controller's restart takes
+   * @return a possible reason why there is no leader, or empty if the responses show none or are
+   * outstanding
+   * @throws IOException if this node must stop, because most voters belong to another cluster or
+   * another generation has replaced its own
    */
   Optional<String> checkAgreement(ClusterFile cluster, boolean led, boolean abandoned)
       throws IOException {
@@ -107,8 +110,9 @@ final class MembershipTasks {
   }
 
   /**
-   * Marks this bootstrap as overruled on disk, so that it stays overruled while the other nodes are
-   * down.
+   * Throws if an earlier generation of the cluster still runs with a majority, which overrules this
+   * node's re-bootstrap. First marks the directory as an outdated copy, so that it stays overruled
+   * while the other nodes are down.
    */
   private void refuseIfOverruled(ClusterFile cluster, Map<RatisOptions.Voter, Response> responses)
       throws IOException {
@@ -119,7 +123,10 @@ final class MembershipTasks {
     }
   }
 
-  /** What this node has told its listener may not be in the new bootstrap's state. */
+  /**
+   * Throws if a voter runs a later generation of this cluster. This node must then restart, because
+   * entries that it has already applied may be missing from the new generation's state.
+   */
   private static void refuseIfRebootstrapped(
       ClusterFile cluster, Map<RatisOptions.Voter, Response> responses) throws IOException {
     for (Response response : responses.values()) {
@@ -135,9 +142,9 @@ final class MembershipTasks {
   }
 
   /**
-   * A voter tells all other members that it listens, as they may have called it in vain. A member
-   * that is down needs no word: it finds this node when it starts. Only the leader calls members
-   * without a vote, and it does not wait between its calls.
+   * Announces to all other members that this voter has started, so that they reconnect without
+   * waiting for their backoff. A member that is down finds this node when it starts. Observers
+   * announce nothing, because only the leader calls them, and it has no backoff.
    */
   void tellMembers(ClusterFile cluster, RaftConfiguration members) {
     if (members.getPeer(PeerNames.peerId(self), RaftPeerRole.FOLLOWER) == null) {
@@ -155,10 +162,10 @@ final class MembershipTasks {
   }
 
   /**
-   * Asks every node that may lead to take this node as a member.
-   *
-   * @param invited whether it was promised a vote
-   * @return why it was refused, once it was
+   * Sends a request to join the quorum to every possible leader, or collects the result of the
+   * previous request. Never blocks.
+   * @param invited whether this node is entitled to a vote
+   * @return the reason if the request was refused, and otherwise empty
    */
   Optional<String> join(
       ClusterFile cluster, @Nullable RaftConfiguration members, boolean vote, boolean invited) {
@@ -188,7 +195,10 @@ final class MembershipTasks {
         : Optional.of(refusal).filter(text -> !text.isEmpty());
   }
 
-  /** Has this node send to the addresses at which the members are now. */
+  /**
+   * Checks whether voters have moved to new addresses, and makes Ratis send to the members' current
+   * addresses.
+   */
   void followAddresses(RatisGroup group) {
     RaftConfiguration members = Objects.requireNonNull(group.node().configuration());
     MembershipQuery greeting = MembershipQuery.of(Kind.GREET, group.cluster(), self);
@@ -199,8 +209,9 @@ final class MembershipTasks {
   }
 
   /**
-   * Greets the bootstrap servers if there are more voters than these. With empty directories they
-   * would not hear of this cluster otherwise, and bootstrap a second one. For the leader.
+   * Sends a greeting to the bootstrap servers once a second if the quorum has more voters than
+   * there are bootstrap servers. Otherwise, with empty directories, they would not learn of this
+   * cluster and would bootstrap a second one. Only the leader calls this.
    */
   void remindBootstrapServers(ClusterFile cluster, RaftConfiguration members) {
     long nowNanos = world.clock().nanoTime();
@@ -212,7 +223,10 @@ final class MembershipTasks {
     }
   }
 
-  /** What a node waits for while it asks to join. A member asks again when it hears no leader. */
+  /**
+   * Returns the start of the log line for a node that is requesting to join. The node may already
+   * be an observer, which repeats the request when it has lost contact with the leader.
+   */
   String waitsFor(RaftConfiguration members) {
     return PeerNames.contains(members.getCurrentPeers(RaftPeerRole.LISTENER), self)
         ? "Waiting for the active controller"
@@ -220,16 +234,19 @@ final class MembershipTasks {
   }
 
   /**
-   * Asks the other voters why this node, which is a voter, hears no leader.
-   *
-   * @return what is wrong; nothing if too few voters run, or if this node has no vote by now
+   * Queries the other voters to find out why this voter has no contact with a leader.
+   * @return a description of the fault; empty if too few voters run, or if this node is no longer a
+   * voter
    */
   CompletableFuture<Optional<String>> askForLeader(ClusterFile cluster, RaftConfiguration members) {
     return greetVoters(MembershipQuery.of(Kind.GREET, cluster, self), members)
         .thenApply(responses -> whyUnled(cluster.generation(), responses));
   }
 
-  /** Asks whichever voter leads to compare its log with this node's. */
+  /**
+   * Sends this node's last committed entry to all voters, so that the leader among them compares it
+   * with its log. Returns their responses.
+   */
   CompletableFuture<Collection<Response>> askToCompare(RatisGroup group, Claim claim) {
     return greetVoters(
         MembershipQuery.of(Kind.GREET, group.cluster(), self).with(claim),
@@ -263,8 +280,8 @@ final class MembershipTasks {
   }
 
   /**
-   * Asks every node that may lead. The response is empty as soon as one node has carried out the
-   * request; otherwise it says why none has.
+   * Sends a request to every node that may be the leader. The future completes with an empty string
+   * as soon as one node has executed it, and otherwise with the reason why none did.
    */
   CompletableFuture<String> askLeader(@Nullable RaftConfiguration members, MembershipQuery query) {
     CompletableFuture<String> outcome = new CompletableFuture<>();

@@ -13,7 +13,10 @@ import org.slf4j.Logger;
 final class NamedVoters {
   private static final Logger LOG = QuorumLogger.LOG;
 
-  /** Empty for bootstrap servers, which need not be the voters. */
+  /**
+   * The sorted ids of the voters in the settings. Empty if the settings name bootstrap servers,
+   * which need not be the voters.
+   */
   private final List<Integer> named;
 
   private List<Integer> told = List.of();
@@ -27,10 +30,10 @@ final class NamedVoters {
   }
 
   /**
-   * Compares them, and warns once of the same difference.
-   *
+   * Logs a warning, once for each difference, if the quorum's voters are not those in
+   * controller.quorum.voters.
    * @param real the quorum's voters
-   * @param invited the nodes that are to have a vote as soon as they have joined
+   * @param invited the nodes that become voters as soon as they have joined
    */
   void compare(List<Integer> real, List<Integer> invited) {
     List<Integer> coming =
@@ -47,7 +50,10 @@ final class NamedVoters {
     hasToldOfNoVote = false;
   }
 
-  /** Warns that this controller is no voter, once until it is one. */
+  /**
+   * Logs that this controller is not a voter. The line is not repeated until the node has been a
+   * voter again.
+   */
   void lacksVote(int self) {
     if (!hasToldOfNoVote) {
       LOG.info(

@@ -36,16 +36,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A thread that keeps this node in its cluster and its quorum. It restarts a Ratis server that
- * hangs or has a new role. It also tells the listener what Ratis does not tell: that no node leads,
- * and that Ratis has stopped.
+ * Runs the thread that keeps this node in its cluster and its quorum. It restarts the Ratis server
+ * if that hangs or the node's role has changed. It also notifies the listener of what Ratis does
+ * not report: that there is no leader, and that Ratis has failed.
  */
 final class QuorumSupervisor {
   private static final Logger LOG = QuorumLogger.LOG;
 
   private static final long ROUND_NANOS = 100_000_000L;
 
-  /** More than there are voters. */
+  /**
+   * The maximum number of nodes whose first request wakes the supervisor. It is larger than any
+   * number of voters.
+   */
   private static final int MOST_HEARD_OF = 64;
 
   private static final long REMOVE_PATIENCE_NANOS = 10_000_000_000L;
@@ -62,7 +65,10 @@ final class QuorumSupervisor {
   private final CompletableFuture<ClusterFile> cluster = new CompletableFuture<>();
   private final Monitor monitor;
 
-  /** The content of the cluster file, before the node takes part. */
+  /**
+   * The last known content of the cluster file. It is available before the node takes part in the
+   * quorum, and empty if there is no such file.
+   */
   private volatile Optional<ClusterFile> remembered = Optional.empty();
 
   // Under the monitor.
@@ -73,7 +79,7 @@ final class QuorumSupervisor {
   private @Nullable ReplicationProgress progress;
   private @Nullable WorldThread thread;
 
-  // For the thread only.
+  // Only the supervisor's thread uses the following fields.
   private final WaitWarnings obstacles;
   private final NamedVoters named;
   private final LeaderDisk disk = new LeaderDisk();
@@ -124,7 +130,10 @@ final class QuorumSupervisor {
         () -> thread = world.threads().startPlatform("barnabas-quorum-supervisor", this::run));
   }
 
-  /** Starts a group, and looks after it from then on. */
+  /**
+   * Starts the Raft group, waiting for disk space if necessary, and hands it to the supervisor's
+   * thread for monitoring.
+   */
   void keep(RatisGroup kept, ReplicationProgress itsProgress) throws IOException {
     fullDisk.start(kept, PeerNames.isIn(returning.voters(kept.cluster()), self), this::isClosed);
     monitor.update(() -> {
@@ -223,8 +232,8 @@ final class QuorumSupervisor {
   }
 
   /**
-   * A node that sends its first request has just started, so this node asks it at once for its
-   * cluster.
+   * Records an incoming membership request. A node's first request shows that it has just started,
+   * so the supervisor is woken to query it for its cluster at once.
    */
   void heard(MembershipQuery query) {
     earlier.heard(query);
@@ -271,7 +280,8 @@ final class QuorumSupervisor {
     if (progress != null) {
       progress.observe();
       if (forgotten.endLeadership(kept, progress, division)) {
-        // After a restart, the division is that of the stopped server.
+        // Skip the rest of the round, because after a restart the division belongs to the stopped
+        // server.
         return;
       }
     }
@@ -307,7 +317,7 @@ final class QuorumSupervisor {
     if (kept.isRestarting()) {
       kept.restart();
     } else if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED) {
-      // It asked for votes when it had none any more.
+      // Ratis shuts down a node that requests votes after it has been removed as a voter.
       LOG.info("The quorum's server was stopped by the others, and starts again");
       stoppedByOthers = true;
       kept.restart();
@@ -352,8 +362,8 @@ final class QuorumSupervisor {
   }
 
   /**
-   * Forgets the promise of a vote once the vote is there. An operator may take the vote away again
-   * later.
+   * Removes the nodes that have become voters from the invited nodes in the cluster file. So they
+   * are not promoted again if an operator removes them later.
    */
   private void acceptVotes(List<Integer> voters) throws IOException {
     if (invited().stream().anyMatch(voters::contains)) {
@@ -364,12 +374,15 @@ final class QuorumSupervisor {
     }
   }
 
-  /** The nodes that are to have a vote as soon as they have joined. */
+  /** Returns the ids of the nodes that become voters as soon as they have joined. */
   private List<Integer> invited() {
     return remembered.map(ClusterFile::invited).orElse(List.of());
   }
 
-  /** A member without a vote that hears no leader asks to join instead. */
+  /**
+   * Returns whether the Ratis server hangs and must be restarted, and logs the reason. An observer
+   * is not restarted merely for lacking a leader; it requests to join again instead.
+   */
   private boolean hangs(RatisGroup kept, RaftServer.Division division, boolean votes) {
     Optional<String> reason =
         hangCheck.find(() ->
@@ -392,8 +405,8 @@ final class QuorumSupervisor {
   }
 
   /**
-   * Asks the next leader to take a vote away, after this node has handed over. Waits until that
-   * leader is ready.
+   * Requests the new leader to remove a voter, after this node has transferred its leadership.
+   * Retries for up to ten seconds while that leader is not ready.
    */
   void askLeaderToRemove(QuorumMember removed) throws IOException {
     MembershipQuery query = MembershipQuery.of(Kind.REMOVE, cluster.join(), removed);
@@ -422,10 +435,10 @@ final class QuorumSupervisor {
   }
 
   /**
-   * What this node says of itself.
-   *
-   * @throws IllegalStateException while it must not be taken for one without a cluster, nor for a
-   *     member of one
+   * Builds this node's response to a membership request, with its cluster, role, log end and known
+   * members.
+   * @throws IllegalStateException while a formerly standalone node is about to bootstrap its
+   * quorum, when it must be reported neither as having a cluster nor as having none
    */
   Response describe(
       @Nullable RatisGroup running,
@@ -464,7 +477,11 @@ final class QuorumSupervisor {
         Comparison.NONE);
   }
 
-  /** A node that has a cluster is not about to bootstrap another one. */
+  /**
+   * Returns this node's objection to bootstrapping a new cluster, or an empty string if it has
+   * none. Brokers of a previous cluster are not mentioned to a requester that already has a
+   * cluster, since it will not bootstrap one.
+   */
   private String objection(boolean asksWithCluster) {
     return earlier.objection().filter(_ -> !asksWithCluster).orElseGet(bootstrap::objection);
   }

@@ -42,9 +42,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A quorum of several nodes, over Apache Ratis. A node listens and finds out about its cluster from
- * {@link #open} on; it replicates from {@link #start} on. A node that is no voter follows without a
- * vote, and becomes a member by asking the leader.
+ * A quorum of several nodes, implemented with Apache Ratis. After {@link #open} the node listens
+ * and looks for its cluster; after {@link #start} it replicates. A node that is not a voter joins
+ * as an observer by a request to the leader.
  */
 public final class RatisQuorum implements Quorum {
   private static final long CLOSE_TIMEOUT_NANOS = 10_000_000_000L;
@@ -82,11 +82,10 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * Takes the port, then begins to find out which cluster this node belongs to; {@link
-   * #bootstrapped} tells. Nothing is written before the port is taken.
-   *
-   * @throws IOException with a message for the operator: the port is taken, a certificate is not
-   *     usable, or the directory is another node's or another cluster's
+   * Binds the quorum's port and starts to determine this node's cluster in the background; {@link
+   * #bootstrapped} gives the result. Nothing is written before the port is bound.
+   * @throws IOException with a message for the operator: the port is in use, a certificate is not
+   * usable, or the directory is another node's or another cluster's
    */
   public static RatisQuorum open(World world, RatisOptions options) throws IOException {
     RatisQuorum quorum = new RatisQuorum(world, options);
@@ -101,14 +100,18 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * Whether a directory says which cluster it belongs to. It does from before {@link #bootstrapped}
-   * is complete; one that no longer does has lost what its node promised to the others.
+   * Returns whether the directory has a cluster file, which names its cluster. The file is written
+   * before {@link #bootstrapped} completes, so a directory that later lacks it has lost the node's
+   * votes and entries.
    */
   public static boolean isKnownIn(Path directory) {
     return ClusterFile.isIn(directory);
   }
 
-  /** The entries in the directory of a stopped node; empty if it has got none from a cluster. */
+  /**
+   * Returns the snapshot and entries in the metadata directory of a stopped node, or empty if it
+   * has no Raft log.
+   */
   public static Optional<StoredEntries> storedIn(Path directory) throws IOException {
     RatisGlobals.configure();
     Optional<ClusterFile> known = ClusterFile.read(directory);
@@ -118,24 +121,27 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * Declares that a directory is a copy from a backup, so that it is compared with the other
-   * voters' before it counts. The declaration ends in the same step in which the node re-bootstraps
-   * the cluster, or joins it. Does nothing if the directory belongs to no cluster.
+   * Marks a metadata directory as a copy from a backup, so that it is compared with the other
+   * voters' before it is used. The mark is cleared atomically when the node re-bootstraps the
+   * cluster or rejoins it. Does nothing if the directory belongs to no cluster.
    */
   public static void declareRestored(Path directory) throws IOException {
     ClusterFile.declareRestored(directory);
   }
 
-  /** Whether that was declared, and still holds. */
+  /**
+   * Returns whether the metadata directory is still marked as a copy from a backup that has not
+   * been compared with the other voters'.
+   */
   public static boolean isRestored(Path directory) throws IOException {
     return ClusterFile.read(directory).filter(ClusterFile::restored).isPresent();
   }
 
   /**
-   * Sets the files of a standalone node aside, once the quorum has their state.
-   *
-   * @param former their folder; nothing happens if it is not there
-   * @param directory the quorum's, as in its options
+   * Moves the metadata files of a formerly standalone node into the quorum's set-aside folder, once
+   * the quorum has their state.
+   * @param former the folder of those files; nothing happens if it does not exist
+   * @param directory the quorum's directory
    */
   public static void setAside(Path former, Path directory) throws IOException {
     ClusterFile.setAside(former, directory);
@@ -182,15 +188,15 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * The cluster's id, once this node belongs to one: at once if its directory does. Fails with an
-   * {@link IOException}, whose message is for the operator, if it cannot, or if it is closed
-   * before.
+   * Returns a future of the cluster's id, which completes once this node belongs to a cluster. It
+   * fails with an {@link IOException}, whose message is for the operator, if the node cannot join
+   * or the quorum is closed first.
    */
   public CompletableFuture<UUID> bootstrapped() {
     return supervisor.cluster().thenApply(ClusterFile::clusterId);
   }
 
-  /** The cluster's id; only once {@link #bootstrapped} is complete. */
+  /** Returns the cluster's id. Throws if {@link #bootstrapped} has not completed yet. */
   public UUID clusterId() {
     ClusterFile cluster = supervisor.cluster().getNow(null);
     if (cluster == null) {
@@ -199,7 +205,10 @@ public final class RatisQuorum implements Quorum {
     return cluster.clusterId();
   }
 
-  /** Waits until the node belongs to a cluster. */
+  /**
+   * Blocks until this node belongs to a cluster, then starts Raft and delivers the committed
+   * entries to the listener.
+   */
   @Override
   public void start(CommitListener listener) throws IOException {
     ClusterFile cluster = awaitCluster();
@@ -337,7 +346,10 @@ public final class RatisQuorum implements Quorum {
     return running == null || running.handOver();
   }
 
-  /** A leader that is to go hands over first, and asks the next one. */
+  /**
+   * Removes a voter and blocks until that is committed. To remove itself, the leader first
+   * transfers its leadership and then sends the request to its successor.
+   */
   private void removeVoterNow(int nodeId, UUID directoryId) throws IOException {
     if (nodeId != self.nodeId() || !directoryId.equals(self.directoryId())) {
       members().removeVoter(nodeId, directoryId);
@@ -354,7 +366,10 @@ public final class RatisQuorum implements Quorum {
     supervisor.askLeaderToRemove(self);
   }
 
-  /** On threads of gRPC, which may be held up. */
+  /**
+   * Executes a membership request from another node and builds the response. Runs on a gRPC thread,
+   * which may block.
+   */
   private Response respond(MembershipQuery query) {
     supervisor.heard(query);
     String refusal = "";
@@ -390,7 +405,10 @@ public final class RatisQuorum implements Quorum {
     }
   }
 
-  /** Fails if the request comes from another cluster, or from another bootstrap of this one. */
+  /**
+   * Returns the running Raft group for a request. Throws if it is not running, or if the request
+   * comes from another cluster or another generation of this one.
+   */
   private RatisGroup groupOf(MembershipQuery query) throws IOException {
     ClusterFile cluster = supervisor.cluster().getNow(null);
     RatisGroup running = group;
@@ -422,7 +440,10 @@ public final class RatisQuorum implements Quorum {
     }
   }
 
-  /** It may have been removed when it asked before, and the response was lost. */
+  /**
+   * Removes a voter at another node's request. A missing voter is not an error, because an earlier
+   * attempt may have succeeded and its response been lost.
+   */
   private void removeOther(QuorumMember voter) throws IOException {
     try {
       members().removeVoter(voter.nodeId(), voter.directoryId());
@@ -433,7 +454,10 @@ public final class RatisQuorum implements Quorum {
     }
   }
 
-  /** Hands over if this node leads, and waits at most some seconds for what is on its way. */
+  /**
+   * Stops the quorum on this node. Gives pending proposals a short time, transfers the leadership
+   * if this node leads, and waits at most ten seconds in all.
+   */
   @Override
   public void close() throws IOException {
     closing.lock();

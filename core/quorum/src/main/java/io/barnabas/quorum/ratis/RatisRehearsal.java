@@ -5,13 +5,17 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.ProtoUtils;
 
-/** Code of Ratis that the AOT cache needs, and that a rehearsed failover does not always reach. */
+/**
+ * Runs code of Ratis that should be in the AOT cache, but that the failover in the training run
+ * does not always reach.
+ */
 public final class RatisRehearsal {
   private RatisRehearsal() {}
 
   /**
-   * A follower describes its last reply, even if it logs nothing, but only if the former leader's
-   * stream completes before its connection closes.
+   * Formats a sample AppendEntries reply so that the classes for that are loaded. A follower does
+   * this after a failover even if it logs nothing, but only if the former leader's stream completes
+   * before its connection closes.
    */
   public static void describeReply() {
     RaftRpcReplyProto.Builder header =

@@ -31,7 +31,10 @@ final class ReadIndex {
     this.check = check;
   }
 
-  /** On any member. Fails with an {@link IOException} if no leader responds. */
+  /**
+   * Returns the index of the last entry committed before this call. A follower or observer requests
+   * it from the leader. Fails with an {@link IOException} if no leader responds.
+   */
   CompletableFuture<Long> find(RatisGroup group) {
     RaftServer.Division division = group.node().division();
     if (division == null || division.getInfo().isLeader()) {
@@ -49,20 +52,25 @@ final class ReadIndex {
             MembershipQuery.of(Kind.GREET, group.cluster(), self),
             ASK_TIMEOUT_MS)
         .exceptionallyCompose(failure ->
-            // Release 0.1 has only Ratis's own response.
+            // A leader of release 0.1 does not support this request, so fall back to Ratis's own
+            // read.
             MembershipRpc.isUnknownCall(failure)
                 ? group.appliedIndex()
                 : CompletableFuture.failedFuture(failure));
   }
 
-  /** On the leader; fails on any other member. */
+  /**
+   * Has a majority confirm this node's leadership, and then returns the index of the last committed
+   * entry. Fails if this node is not the leader.
+   */
   CompletableFuture<Long> findAsLeader(RatisGroup group) {
     RaftServer.Division division = group.node().division();
     if (division == null || !division.getInfo().isLeader()) {
       return CompletableFuture.failedFuture(new IOException("This node does not lead the quorum"));
     }
-    // Had another node been elected before the response, most voters would follow that one. So what
-    // Ratis knows after the response has all that was committed before the request.
+    // If another node had been elected before the confirmation, a majority would follow that node
+    // instead. So after the confirmation, this node has everything that was committed before the
+    // request.
     return check.ask(division).thenCompose(none -> group.appliedIndex());
   }
 }

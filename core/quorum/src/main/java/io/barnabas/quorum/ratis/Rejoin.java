@@ -30,19 +30,23 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A node that starts with a directory of its cluster asks the others before it votes or follows. It
- * needs a majority for either, so it waits for a majority's responses. If they show that the
- * cluster was re-bootstrapped without it, it sets its own files aside and joins as a new member.
- *
- * <p>Voters whose directories are copies from a backup may have forgotten what they promised, and
- * two older copies would overrule the newest. So they do not vote: if enough others go on, they
- * join these as new members. Else the one with the newest entries re-bootstraps the cluster, once
- * each voter has responded. For the supervisor's thread, except {@link #end} and {@link #voters}.
+ * Decides how a node that starts with an existing metadata directory returns to its quorum. It
+ * needs a majority to vote or follow anyway, so it first waits for a majority's responses. If they
+ * show that the cluster was re-bootstrapped without it, it sets its own files aside and joins as a
+ * new member.
+ * <p>Voters whose directories are copies from a backup may have lost votes and entries, and two
+ * older copies could outvote the newest. So they do not vote. If enough other voters are intact,
+ * they join those as new members. Otherwise the voter with the newest entries re-bootstraps the
+ * cluster, once every voter has responded.
+ * <p>Only the supervisor's thread may use this class, except for {@link #end} and {@link #voters}.
  */
 final class Rejoin {
   private static final long ASK_TIMEOUT_MS = 8_000;
 
-  /** A voter that has moved from a machine which is off starts this much later. */
+  /**
+   * How long a starting voter waits for a response from its former address, to detect a running
+   * copy of itself. A voter that has moved from a powered-off machine starts this much later.
+   */
   private static final long TWIN_TIMEOUT_MS = 2_000;
 
   private final RatisOptions options;
@@ -51,7 +55,10 @@ final class Rejoin {
   private final Bootstrap bootstrap;
   private final ConflictCheck conflict;
 
-  /** Nothing if Ratis has no files in the directory, or if those of a copy are corrupt. */
+  /**
+   * The Raft files read at startup. Empty if the directory has none, or if it is a restored copy
+   * whose files are corrupt.
+   */
   private volatile Optional<StoredGroup> stored = Optional.empty();
 
   Rejoin(
@@ -68,8 +75,9 @@ final class Rejoin {
   }
 
   /**
-   * Reads how far the directory's log goes. Before the others can ask for that: they would take an
-   * older copy for the newest.
+   * Reads and checks the Raft log in the directory, and sets stale files aside. This must happen
+   * before other nodes can query this node's log end, or they could mistake an older copy for the
+   * newest.
    */
   void recall(ClusterFile own) throws IOException {
     if (!own.hasState(options.directory())) {
@@ -100,26 +108,28 @@ final class Rejoin {
     }
   }
 
-  /** The last entry on disk. */
+  /** Returns the term and index of the last Raft entry that was on disk at startup. */
   LogEnd end() {
     return stored.map(StoredGroup::end).orElse(LogEnd.NONE);
   }
 
-  /** The voters as far as this node's files say. */
+  /** Returns the voters according to this node's stored Raft log, or else its cluster file. */
   List<QuorumMember> voters(ClusterFile own) {
-    // Before it begins, what is stored is of the bootstrap that it was in until now.
+    // Until the new Raft group has started, the stored log still belongs to the previous
+    // generation.
     return own.begun() ? stored.map(StoredGroup::voters).orElse(own.voters()) : own.voters();
   }
 
   /**
-   * Asks the others once.
-   *
-   * @param own what the directory says
-   * @return the cluster as the node takes part in it, on disk; or why it has to wait
+   * Queries the other controllers once, and decides whether this node continues with its files,
+   * joins as a new member, re-bootstraps, or waits.
+   * @param own the cluster file of this node's directory
+   * @return the cluster that the node takes part in, already stored on disk; or the reason why it
+   * has to wait
    */
   Round ask(ClusterFile own) throws IOException {
     if (own.begun() && stored.isEmpty() && !own.restored()) {
-      // The start refuses: what this node promised is gone.
+      // The Raft log and vote are lost. Starting the group reports that error.
       return new Round(Optional.of(own), "");
     }
     Optional<Claim> claim =
@@ -138,13 +148,15 @@ final class Rejoin {
     if (newest.isPresent() && !newest.get().isOf(own.generation())) {
       Generation other = newest.get().standing().orElseThrow().generation();
       if (other.isLaterThan(own.generation()) && mayOverrule(newest.get(), own, ours)) {
-        // One that only waits may never begin: this node would be missed where it was.
+        // A generation that has not started yet may never start, and leaving for it could cost the
+        // current one its majority.
         return newest.get().isSettled() || own.restored()
             ? joinAnew(own, other, ours)
             : waiting("node " + newest.get().self().nodeId() + " re-bootstraps the cluster");
       }
       if (!own.restored() && Bootstrap.overruling(own, ours).isPresent()) {
-        // This bootstrap stays overruled while the others are down.
+        // Mark the directory as outdated, so that this generation stays overruled while the other
+        // nodes are down.
         ClusterFile.declareRestored(options.directory());
       }
       if (other.contradicts(own.generation())
@@ -198,13 +210,20 @@ final class Rejoin {
     return PeerNames.same(member, self) && !member.equals(self);
   }
 
-  /** A bootstrap that was overruled itself is marked as a copy: these count among copies only. */
+  /**
+   * Returns whether another node's later generation may replace this node's own. It may not if this
+   * node's generation has a running majority. A generation that is marked as a restored copy, as an
+   * overruled one is, only replaces other restored copies.
+   */
   private boolean mayOverrule(Response later, ClusterFile own, List<Response> ours) {
     return (own.restored() || !later.isRestored())
         && !Bootstrap.isServed(own.generation(), ours, Optional.of(self));
   }
 
-  /** Before a majority goes on without a leader: a node that is slow may know that it must not. */
+  /**
+   * Queries the other controllers. If a majority responds but has no leader, repeats the query with
+   * a longer timeout, because a slow node may report a reason not to continue.
+   */
   private Map<Voter, Response> collectResponses(ClusterFile own, Optional<Claim> claim) {
     MembershipQuery greeting = MembershipQuery.of(Kind.GREET, own, self);
     MembershipQuery query = claim.map(greeting::with).orElse(greeting);
@@ -244,7 +263,10 @@ final class Rejoin {
         : earlierOneServes(otherNode);
   }
 
-  /** What is to be done about a bootstrap that was a mistake. */
+  /**
+   * Returns the operator's message for a re-bootstrap that was a mistake, because the given node
+   * still runs the earlier generation. It names both remedies.
+   */
   static String earlierOneServes(int otherNode) {
     return "node "
         + otherNode
@@ -254,7 +276,10 @@ final class Rejoin {
         + " all controllers and repeat ./barnabas cluster recover on this node";
   }
 
-  /** Those of the settings, and others that vote as far as is known here. */
+  /**
+   * Returns the other controllers to query: those in the settings, and any further voters in this
+   * node's files.
+   */
   private List<Voter> controllers(ClusterFile own) {
     Map<Integer, Voter> byNode = new LinkedHashMap<>();
     bootstrap.greetings().named().forEach(voter -> byNode.put(voter.nodeId(), voter));
@@ -265,7 +290,10 @@ final class Rejoin {
     return List.copyOf(byNode.values());
   }
 
-  /** All that responded belong to the same bootstrap. */
+  /**
+   * Decides whether this node continues with its files, joins as a new member, re-bootstraps, or
+   * waits. All given responses come from nodes of this node's own generation.
+   */
   private Round takePart(ClusterFile own, List<Response> responses) throws IOException {
     List<QuorumMember> voters = voters(own);
     boolean votes = PeerNames.isIn(voters, self);
@@ -298,7 +326,10 @@ final class Rejoin {
         : waiting("the controllers have not agreed yet whose metadata is the newest");
   }
 
-  /** One without a vote has promised nothing: it may follow with a copy. */
+  /**
+   * Continues with the existing files, and clears their mark as a restored copy. An observer may do
+   * so with a copy, because no commit or election depends on its files.
+   */
   private Round goOn(ClusterFile own) throws IOException {
     ClusterFile compared = own.asRestored(false);
     if (own.restored()) {
@@ -307,7 +338,10 @@ final class Rejoin {
     return new Round(Optional.of(compared), "");
   }
 
-  /** A voter counts with the disk that it voted with. */
+  /**
+   * Returns whether the given controller has responded. A voter's response counts only if it still
+   * has the directory id with which it is a voter.
+   */
   private static boolean isHeard(Voter each, List<QuorumMember> voters, List<Response> responses) {
     return responses.stream()
         .map(Response::self)
@@ -336,7 +370,11 @@ final class Rejoin {
                 + "; if their disks are lost, see ./barnabas cluster recover --help"));
   }
 
-  /** Every voter was heard, and too few of them can go on: the newest metadata counts. */
+  /**
+   * Re-bootstraps the cluster if this node has the newest metadata of all voters, and otherwise
+   * waits for the node that has. Called when every voter has responded and too few of them have
+   * intact files.
+   */
   private Round compareCopies(ClusterFile own, List<Response> responses) throws IOException {
     Optional<Response> newer =
         responses.stream()
@@ -360,15 +398,19 @@ final class Rejoin {
                 : ", and re-bootstraps the cluster"));
   }
 
-  /** Of equal ones that of the lowest node counts. */
+  /**
+   * Returns whether another node's Raft log is newer than this node's. Of equal logs, that of the
+   * lower node id counts as newer.
+   */
   private boolean isNewer(Response other) {
     int order = other.logEnd().compareTo(end());
     return order > 0 || (order == 0 && other.self().nodeId() < self.nodeId());
   }
 
   /**
-   * Joins as one that has promised nothing. While its former vote counts there, it cannot: others
-   * may rely on what it promised with files that are not here.
+   * Abandons this node's Raft files and joins the given generation as a new member. If the node is
+   * still a voter there, it first requests its own removal, because other voters may rely on votes
+   * and entries that its files no longer have.
    */
   private Round joinAnew(ClusterFile own, Generation generation, List<Response> ours)
       throws IOException {

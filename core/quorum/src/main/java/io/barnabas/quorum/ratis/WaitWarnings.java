@@ -7,8 +7,8 @@ import java.util.function.BiConsumer;
 import org.slf4j.event.Level;
 
 /**
- * Tells the operator what a node waits for. Nodes that are started together hear each other after a
- * moment: only what stays is a warning, and is repeated. For one thread.
+ * Logs what a node is waiting for. Short waits are normal when nodes start together, so a reason is
+ * first logged as information, and repeated as a warning only if it persists. Not thread-safe.
  */
 final class WaitWarnings {
   private static final long AGAIN_NANOS = 5_000_000_000L;
@@ -35,8 +35,8 @@ final class WaitWarnings {
   }
 
   /**
-   * Tells why a node has not found its cluster. Some obstacles are normal during a restart. The
-   * node warns of them only after a longer wait.
+   * Logs why the node has not found its cluster yet. Obstacles that are normal during a restart
+   * become warnings only after a longer wait.
    */
   void tell(String what, Bootstrap.Round round) {
     if (round.afterLongWait().isEmpty()) {

@@ -7,13 +7,11 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The data that a node brings along when it takes part in a quorum of several.
- *
- * @param alone its metadata from the time when it was its whole cluster; it bootstraps the quorum
- *     with that
- * @param maker makes the state of a cluster that is re-bootstrapped from this node's files
- * @param orphans a directory with partitions whose metadata this node lacks; no new cluster begins
- *     with this node then
+ * The data that a node already has when it joins or bootstraps a quorum of several nodes.
+ * @param alone its metadata from when it was a standalone node; it bootstraps the quorum with that
+ * @param maker builds the state of a cluster that is re-bootstrapped from this node's files
+ * @param orphans a directory with partitions whose metadata this node lacks; if present, the node
+ * prevents bootstrapping a new cluster
  * @param plan the metadata that was taken over from Kafka, until the node has joined its cluster
  */
 public record ExistingData(
@@ -22,33 +20,35 @@ public record ExistingData(
     Optional<Path> orphans,
     Optional<Plan> plan) {
   /**
-   * The state with which a cluster that is taken over begins. All of its nodes have a copy.
-   *
-   * @param digest of the state
+   * The initial metadata of a cluster that is taken over from Kafka. All of its nodes have a copy.
+   * @param digest a hash of the state, which identifies the plan
    */
   public record Plan(long digest, InitialState state) {
-    /** As the command that made the plan has printed it. */
+    /** Returns the plan's digest in hexadecimal, as the takeover command printed it. */
     public String name() {
       return HexFormat.of().toHexDigits(digest);
     }
   }
 
-  /** The data of a node that has no partitions without metadata. */
+  /** Describes a node that has neither a takeover plan nor partitions without metadata. */
   public ExistingData(Optional<InitialState> alone, InitialState.Maker maker) {
     this(alone, maker, Optional.empty(), Optional.empty());
   }
 
-  /** The same, and a directory with partitions whose metadata this node lacks. */
+  /** Returns a copy that names a directory with partitions whose metadata this node lacks. */
   public ExistingData withOrphansIn(Path directory) {
     return new ExistingData(alone, maker, Optional.of(directory), plan);
   }
 
-  /** The same for a node whose directories were taken over from Kafka. */
+  /** Returns a copy with the plan by which this node's directories were taken over from Kafka. */
   public ExistingData with(Plan applied) {
     return new ExistingData(alone, maker, orphans, Optional.of(applied));
   }
 
-  /** Nothing: the node was never alone, and its files are the ones that it left. */
+  /**
+   * Describes a node with no prior data: it was never standalone, has no takeover plan, and cannot
+   * re-bootstrap a cluster.
+   */
   public static ExistingData none() {
     return new ExistingData(
         Optional.empty(),

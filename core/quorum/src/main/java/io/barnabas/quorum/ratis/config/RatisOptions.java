@@ -10,22 +10,22 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * This node's identity, and the addresses of the quorum's voters.
- *
- * @param directory of the quorum alone; made if it is not there
+ * This node's identity, the addresses of the quorum's voters, and the other options of a Raft
+ * quorum.
+ * @param directory used only by the quorum; created if it does not exist
  * @param nodeId 0 or more
- * @param directoryId drawn once for the node's data directory; goes with the disk
- * @param newClusterId draws one for a cluster that is bootstrapped without being given one
- * @param clusterId that of a new cluster; an existing one must have the same
+ * @param directoryId the random id of the node's data directory, which stays with the disk
+ * @param newClusterId generates the id of a cluster that is bootstrapped without a given one
+ * @param clusterId the id for a new cluster; an existing cluster must have the same
  * @param bindHost the interface to listen at, empty for all
  * @param bindPort 1 to 65535
- * @param host where the other nodes reach this one
- * @param port likewise
- * @param voters those that bootstrap the cluster, one to five, perhaps without this node; later on
- *     only the addresses to ask
+ * @param host the host at which the other nodes reach this one
+ * @param port the port at which the other nodes reach this one
+ * @param voters the one to five nodes that bootstrap the cluster, perhaps without this node;
+ * afterwards only addresses to contact
  * @param tls protects the traffic in both directions; plain text without it
- * @param tuning bounds and times
- * @param heritage what the node has from before
+ * @param tuning the timeouts and size limits
+ * @param heritage the data that the node already has
  * @param streams empty if Ratis binds the port and opens all connections itself
  */
 public record RatisOptions(
@@ -75,17 +75,23 @@ public record RatisOptions(
         Optional.empty());
   }
 
-  /** The same with what the node has from before. */
+  /** Returns a copy of these options with the given data that the node already has. */
   public RatisOptions with(ExistingData other) {
     return with(other, roles, streams);
   }
 
-  /** The same with other roles than that of a broker which is a controller if it is a voter. */
+  /**
+   * Returns a copy of these options with the given roles. By default a node is a broker, and also a
+   * controller if it is a voter.
+   */
   public RatisOptions with(Roles other) {
     return with(heritage, other, streams);
   }
 
-  /** The same over connections of the caller, which then binds the port, if there is one. */
+  /**
+   * Returns a copy of these options in which Raft uses the caller's connections. The caller then
+   * binds the port, if there is one.
+   */
   public RatisOptions with(RatisStreams other) {
     return with(heritage, roles, Optional.of(other));
   }
@@ -123,9 +129,9 @@ public record RatisOptions(
   }
 
   /**
-   * What the settings ask of this node.
-   *
-   * @param autoJoins whether it asks for a vote whenever it is a controller without one
+   * The roles that the settings give this node.
+   * @param autoJoins whether the node requests to become a voter whenever it is a controller that
+   * is not one
    */
   public record Roles(boolean isBroker, boolean isController, boolean autoJoins) {}
 
@@ -137,7 +143,9 @@ public record RatisOptions(
    * @param host where the quorum's traffic reaches it
    */
   public record Voter(int nodeId, String host, int port) {
-    /** The id of a bootstrap server. */
+    /**
+     * The placeholder node id of a bootstrap server, which the settings name only by its address.
+     */
     public static final int UNKNOWN_ID = -1;
 
     /** A controller whose id is known only once it responds. */

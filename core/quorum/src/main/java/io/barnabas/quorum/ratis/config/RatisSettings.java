@@ -21,16 +21,22 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis's settings, where its defaults are not ours. */
+/**
+ * Builds the configuration of Apache Ratis from the quorum's options, wherever its defaults do not
+ * fit.
+ */
 public final class RatisSettings {
-  /** What Ratis adds to an entry, at most. */
+  /** An upper bound on the bytes that Ratis adds to each log entry. */
   private static final int ENTRY_OVERHEAD_BYTES = 4096;
 
   private static final long SEGMENT_BYTES = 1 << 20;
 
   private RatisSettings() {}
 
-  /** Ratis's settings are text, in which a comma separates directories. */
+  /**
+   * Builds Ratis's properties from the quorum's options. Throws if the directory's path contains a
+   * comma or a variable reference, because Ratis would interpret those.
+   */
   public static RaftProperties of(RatisOptions options) throws IOException {
     String path = options.directory().toAbsolutePath().toString();
     if (path.contains(",") || path.contains("${")) {
@@ -40,7 +46,8 @@ public final class RatisSettings {
     RatisTuning tuning = options.tuning();
     RaftProperties properties = new RaftProperties();
     RaftConfigKeys.Rpc.setType(properties, new CheckedTransport());
-    // Ratis takes up groups that it finds when it is built; ours is added later on.
+    // Ratis starts any group that it finds in its storage directory when it is built. So it gets an
+    // unused directory now, and the real one when the group is added.
     setStorage(properties, options.directory().resolve("none"));
     RaftServerConfigKeys.setRemovedGroupsDir(
         properties, options.directory().resolve("removed").toFile());
@@ -52,15 +59,16 @@ public final class RatisSettings {
     return properties;
   }
 
-  /** Where groups are from now on. */
+  /** Sets the directory in which Ratis stores the Raft groups that are added from now on. */
   public static void setStorage(RaftProperties properties, Path directory) {
     RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
   }
 
   /**
-   * The election time-outs of a group that starts from now on. A member without a vote never stands
-   * for election, so its timer sleeps for a day. Ratis (3.3.0) waits for that timer's thread when
-   * the member gets a vote, and holds the lock that the thread takes whenever it wakes.
+   * Sets the election timeouts for the next start of the Raft group. An observer never starts an
+   * election, so its timeout is a day. That avoids a deadlock: when an observer becomes a voter,
+   * Ratis (3.3.0) waits for the timer's thread while holding the lock that this thread takes
+   * whenever it wakes.
    */
   public static void setElectionTimeouts(
       RaftProperties properties, RatisTuning tuning, boolean votes) {
@@ -69,12 +77,16 @@ public final class RatisSettings {
         properties, votes ? ms(tuning.electionTimeoutMinMs()) : day);
     RaftServerConfigKeys.Rpc.setTimeoutMax(
         properties, votes ? ms(tuning.electionTimeoutMaxMs()) : day);
-    // As a group reads it, a leader that lost its majority does not stand again for so long.
+    // For a group, this setting is how long a leader that lost its majority waits before it runs
+    // for election again.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, ms(tuning.electionTimeoutMaxMs()));
   }
 
-  /** Until its first election has ended, a group reads these settings instead, each time anew. */
+  /**
+   * Sets the timeouts for a Raft group's first election to the normal ones times the factor. Ratis
+   * rereads these settings for each wait until that election has ended.
+   */
   public static void setFirstElectionTimeouts(RaftProperties properties, int factor) {
     TimeDuration min = RaftServerConfigKeys.Rpc.timeoutMin(properties, null).multiply(factor);
     TimeDuration max = RaftServerConfigKeys.Rpc.timeoutMax(properties, null).multiply(factor);
@@ -88,16 +100,16 @@ public final class RatisSettings {
 
   private static void times(RaftProperties properties) {
     RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
-    // As the server reads it, a leader resigns after a pause of this length. Only its followers can
-    // tell whether another one is needed.
+    // For the server, this setting is the process pause after which a leader resigns. That is
+    // disabled, because only the followers can tell whether a new leader is needed.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, TimeDuration.ONE_DAY);
     // A process that was stopped for a minute would otherwise close its server for good.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(9999, TimeUnit.DAYS));
     RaftServerConfigKeys.setStagingTimeout(properties, ms(5_000));
     RaftServerConfigKeys.setStagingCatchupGap(properties, 100);
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-    // Leases are unsafe here: a node may be elected while a follower hears the leader
-    // (LeaderWatch).
+    // Leases are unsafe, because LeaderWatch can elect a node while a follower is still in contact
+    // with the old leader.
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
     RaftServerConfigKeys.Read.setTimeout(properties, ms(10_000));
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, ms(5_000));
@@ -111,7 +123,7 @@ public final class RatisSettings {
 
   private static void log(RaftProperties properties, RatisTuning tuning) {
     int entryBytes = entryBytes(tuning);
-    // EntriesUnderWay needs this setting. It is Ratis's default.
+    // UnflushedEntries depends on this setting, which is also Ratis's default.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
         properties, SizeInBytes.valueOf(entryBytes));
@@ -150,7 +162,8 @@ public final class RatisSettings {
     RaftServerConfigKeys.ThreadPool.setServerCached(properties, true);
     RaftServerConfigKeys.ThreadPool.setProxyCached(properties, true);
     GrpcConfigKeys.setUseEpoll(properties, false);
-    // Sizes of its own thread groups are not set: to end these, Netty waits for seconds.
+    // The sizes of Ratis's own thread groups stay unset, because Netty waits for seconds when it
+    // shuts such groups down.
   }
 
   private static void network(RaftProperties properties, RatisOptions options, RatisTuning tuning) {
@@ -162,7 +175,10 @@ public final class RatisSettings {
         properties, SizeInBytes.valueOf(Math.max(4 << 20, tuning.maxEntryBytes() + (2 << 20))));
   }
 
-  /** Settings that are no text: which calls are allowed, certificates, and the leader's check. */
+  /**
+   * Builds the parts of Ratis's configuration that are objects instead of text: the allowed gRPC
+   * services, the certificates, and the leadership check.
+   */
   public static Parameters parameters(
       RatisOptions options, GrpcServices.Customizer services, LeadershipCheck check) {
     Parameters parameters = new Parameters();
@@ -173,8 +189,9 @@ public final class RatisSettings {
   }
 
   /**
-   * Ratis gives its port the one protocol with which it connects. The port may need both. So do the
-   * node's streams, because the node has decrypted some of them.
+   * Extends the gRPC server's setup so that it accepts both TLS and plain text where necessary;
+   * Ratis alone allows only the protocol with which it connects. Both are needed during a migration
+   * to TLS, and for the node's own connections, some of which the node has already decrypted.
    */
   private static GrpcServices.Customizer withProtocols(
       RatisOptions options, GrpcServices.Customizer services) {
@@ -188,7 +205,10 @@ public final class RatisSettings {
     };
   }
 
-  /** The TLS of the connections that this node opens; empty for plain text. */
+  /**
+   * Returns the TLS configuration for the quorum connections that this node opens, or empty if they
+   * use plain text.
+   */
   public static Optional<GrpcTlsConfig> connectingTls(RatisOptions options) {
     return options.tls().filter(RatisTls::connectsWithTls).map(RatisSettings::tlsConfig);
   }

@@ -1,15 +1,18 @@
 package io.barnabas.quorum.ratis.config;
 
 /**
- * Bounds and times of a quorum; the same on all nodes.
- *
- * @param electionTimeoutMinMs a leader sends a heartbeat after half of this
- * @param electionTimeoutMaxMs a voter that hears nothing for a random time up to this asks for
- *     votes
- * @param snapshotAfterEntries Raft entries, of which there are about two for each one proposed
- * @param snapshotAfterBytes of entries since the last snapshot, if that comes first
- * @param keptEntries so many Raft entries before a snapshot are kept for followers that lag behind
- * @param maxEntryBytes a longer entry is refused; as much memory is kept for writing
+ * The timeouts and size limits of a Raft quorum. They should be the same on all nodes.
+ * @param electionTimeoutMinMs the shortest election timeout; a leader sends a heartbeat after half
+ * of this
+ * @param electionTimeoutMaxMs a voter without contact to a leader for a random time up to this
+ * starts an election
+ * @param snapshotAfterEntries the number of Raft entries between snapshots; there are about two for
+ * each proposal
+ * @param snapshotAfterBytes the bytes of entries after which a snapshot is taken, if that comes
+ * first
+ * @param keptEntries the number of Raft entries before a snapshot that are kept for lagging
+ * followers
+ * @param maxEntryBytes a longer entry is refused; the write buffer has this size
  */
 public record RatisTuning(
     int electionTimeoutMinMs,
@@ -18,7 +21,10 @@ public record RatisTuning(
     int snapshotAfterBytes,
     int keptEntries,
     int maxEntryBytes) {
-  /** All must be positive, and the times a range. */
+  /**
+   * Checks that the election timeouts form a range from at least 20 ms, and that the sizes are
+   * valid.
+   */
   public RatisTuning {
     if (electionTimeoutMinMs < 20 || electionTimeoutMaxMs < electionTimeoutMinMs) {
       throw new IllegalArgumentException(
@@ -36,8 +42,8 @@ public record RatisTuning(
   }
 
   /**
-   * 250 to 500 ms, a snapshot every 20,000 Raft entries or, as Kafka does, 20 MiB of them, entries
-   * of up to 8 MiB.
+   * Returns the defaults: election timeouts of 250 to 500 ms, a snapshot every 20,000 Raft entries
+   * or (as in Kafka) 20 MiB, and entries of up to 8 MiB.
    */
   public static RatisTuning defaults() {
     return new RatisTuning(250, 500, 20_000, 20 << 20, 2_000, 8 << 20);

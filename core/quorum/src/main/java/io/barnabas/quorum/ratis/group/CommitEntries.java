@@ -6,13 +6,17 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * When it has committed other entries, the leader appends one that holds the commit index. Ratis
- * calls it a metadata entry, but it has nothing of the cluster's metadata.
+ * Inspects Ratis's commit entries. After committing other entries, the leader appends one that
+ * holds the commit index. Ratis calls it a metadata entry, but it is unrelated to the cluster
+ * metadata.
  */
 final class CommitEntries {
   private CommitEntries() {}
 
-  /** Whether a commit entry is still to follow this log's end, even if nothing is proposed. */
+  /**
+   * Returns whether the leader will still append an entry with the commit index to this log, even
+   * if nothing more is proposed.
+   */
   static boolean isOneDue(RaftLog log) {
     // The commit of index 0 gets no entry.
     long covered = 0;

@@ -9,15 +9,15 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports entries and leaders to this node's {@link CommitListener}, one after the other. Ratis
- * applies entries on one thread and reports leaders on others. After a restart Ratis begins with
- * its last snapshot again, so this class leaves out the entries that it has reported.
+ * Delivers committed entries and leader changes to this node's {@link CommitListener}, one call at
+ * a time, although Ratis reports them on different threads. After a restart Ratis replays from its
+ * last snapshot, so this class skips the entries that it has already delivered.
  */
 public final class CommitReporter {
   private final CommitListener listener;
   private final Mutex turn = new Mutex();
 
-  /** The last entry that was told. */
+  /** The index of the last entry that was delivered to the listener. */
   private volatile long index;
 
   // Under the lock.
@@ -56,7 +56,8 @@ public final class CommitReporter {
   void loadSnapshot(long snapshotIndex, byte[] state) {
     turn.lock();
     try {
-      // No CRC covers the index. The listener compares it with the state, so it gets a 0 too.
+      // No CRC covers the snapshot's index. The listener checks it against the state, so even an
+      // index of 0 is passed on.
       if ((index > 0 && snapshotIndex <= index) || ended) {
         return;
       }
@@ -67,7 +68,7 @@ public final class CommitReporter {
     }
   }
 
-  /** All state, as of the last entry that was told. */
+  /** Returns the listener's serialised state as of the last delivered entry. */
   byte[] snapshot() {
     turn.lock();
     try {
@@ -77,11 +78,14 @@ public final class CommitReporter {
     }
   }
 
-  /** This node leads, and has applied all that was committed before the epoch. */
+  /**
+   * Reports that this node is the active controller: it leads and has applied everything committed
+   * before the epoch. Ignored if the leadership has changed since.
+   */
   void active(int nodeId, int epoch) {
     turn.lock();
     try {
-      // Having been deposed may have been heard of first.
+      // The loss of this leadership may already have been reported.
       if (epoch == newest.epoch() && newest.leaderId().equals(OptionalInt.of(nodeId))) {
         tell(new Leadership(OptionalInt.of(nodeId), epoch, true));
       }
@@ -90,7 +94,10 @@ public final class CommitReporter {
     }
   }
 
-  /** A node leads, or no leader is known. Ignores epochs before the newest one. */
+  /**
+   * Reports the leader of an epoch to the listener; a null id means that no leader is known.
+   * Ignores repetitions and epochs before the newest one.
+   */
   void led(@Nullable Integer leaderId, int epoch) {
     turn.lock();
     try {
@@ -113,7 +120,8 @@ public final class CommitReporter {
           leadership.leaderId().getAsInt(),
           leadership.epoch());
     } else {
-      // Part of every election. The node warns if it lasts.
+      // Every election passes through this state, so it is not a warning. The node warns elsewhere
+      // if it lasts.
       QuorumLogger.LOG.debug("The controllers have no leader, in epoch {}", leadership.epoch());
     }
   }
@@ -122,7 +130,8 @@ public final class CommitReporter {
     newest = leadership;
     if (!ended && !leadership.equals(told)) {
       log(leadership);
-      // First, as another thread may propose as soon as the listener knows.
+      // The field is set first, because another thread may propose as soon as the listener is
+      // notified.
       told = leadership;
       listener.led(leadership);
     }
@@ -141,7 +150,7 @@ public final class CommitReporter {
     }
   }
 
-  /** Nothing is told from now on. */
+  /** Stops all further notifications to the listener. */
   void end() {
     turn.runLocked(() -> ended = true);
   }

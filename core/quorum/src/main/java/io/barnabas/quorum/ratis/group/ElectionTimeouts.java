@@ -7,15 +7,17 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis's timeouts, stretched by a factor. Ratis (3.3.0) reads its settings only when a group
- * starts. Thread-safe.
- *
- * @param own the timeouts of the settings
+ * Replaces Ratis's election timeouts by ones that are multiplied by a changing factor. Ratis
+ * (3.3.0) itself reads its settings only when a group starts. Thread-safe.
+ * @param own the configured timeouts
  */
 record ElectionTimeouts(RaftServer.Division division, DivisionProperties own, IntSupplier factor)
     implements DivisionProperties {
 
-  /** Makes a group that has just begun follow the factor. */
+  /**
+   * Makes a newly started Raft group multiply its election timeouts by the supplied factor, by
+   * replacing a private field of Ratis.
+   */
   static void install(RaftServer.Division division, IntSupplier factor) {
     try {
       Field field = division.getClass().getDeclaredField("divisionProperties");
@@ -26,7 +28,10 @@ record ElectionTimeouts(RaftServer.Division division, DivisionProperties own, In
     }
   }
 
-  /** A leader derives its heartbeats from this, and its followers may have a smaller factor. */
+  /**
+   * Returns the minimum election timeout times the factor. On a leader it is not multiplied,
+   * because the heartbeat interval derives from it and the followers may have a smaller factor.
+   */
   @Override
   public TimeDuration minRpcTimeout() {
     return own.minRpcTimeout().multiply(division.getInfo().isLeader() ? 1 : factor.getAsInt());

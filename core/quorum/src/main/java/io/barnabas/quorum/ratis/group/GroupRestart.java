@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * supervisor's thread.
  */
 final class GroupRestart {
-  /** A server that takes longer to stop hangs. */
+  /** The time within which the Ratis server must stop before it counts as hung. */
   private static final long STOP_NANOS = 10_000_000_000L;
 
   private final World world;
@@ -53,8 +53,9 @@ final class GroupRestart {
   }
 
   /**
-   * Starts the group after {@link #stop}. A server that hangs is left behind as soon as it uses no
-   * files any more; until then the restart stays under way.
+   * Starts the Raft group again after {@link #stop}. A hung previous server is abandoned as soon as
+   * it has released its files; until then the start fails quietly and the restart stays in
+   * progress.
    */
   void start(boolean hasStopped) throws IOException {
     try {

@@ -8,17 +8,25 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * For how long this node has heard nothing of a leader. Ratis does not tell of a leader that it has
- * not heard of since it started. For one thread.
+ * Measures how long this node has had no contact with a quorum leader. Ratis reports nothing about
+ * a leader that it has not been contacted by since it started. Not thread-safe.
  */
 public final class LeaderSilence {
-  /** A leader that runs sends many times within it. */
+  /**
+   * The time without contact after which a member assumes that the leader has dropped it or that
+   * there is none. A running leader sends many heartbeats within this time.
+   */
   public static final long FORGOTTEN_MS = 10_000;
 
-  /** Longer than a controller takes to start again. */
+  /**
+   * The time without a leader after which a normal controller restart can no longer be the cause.
+   */
   public static final long ABANDONED_MS = 60_000;
 
-  /** If its former address still reaches this node, the node hears the leader within this time. */
+  /**
+   * How long an observer with a new address waits for the leader before it requests to join again.
+   * If its former address still reaches it, a heartbeat arrives within this time.
+   */
   private static final long MOVED_MS = 1_000;
 
   private static final long MILLISECOND_NANOS = 1_000_000L;
@@ -31,8 +39,8 @@ public final class LeaderSilence {
   }
 
   /**
-   * To be called in each round.
-   *
+   * Starts or resets the measurement of the time without a leader. The supervisor calls this in
+   * each round.
    * @param led whether a leader is known
    */
   public void look(boolean led) {
@@ -43,16 +51,17 @@ public final class LeaderSilence {
     }
   }
 
-  /** Whether no leader was known for so long. */
+  /** Returns whether no leader has been known for more than the given number of milliseconds. */
   public boolean isLeaderless(long ms) {
     return leaderlessNanos.isPresent()
         && clock.nanoTime() - leaderlessNanos.getAsLong() > ms * MILLISECOND_NANOS;
   }
 
   /**
-   * Whether the leader sends nothing to this member without a vote. The quorum has dropped the
-   * member then, or knows it at another address. A member that stopped between two roles is a
-   * follower to Ratis, whose timer never makes it forget its leader.
+   * Returns whether this node is not a voter and the leader has stopped sending to it, because the
+   * quorum has dropped it or has an old address for it. The leader's last request is checked too:
+   * Ratis treats a member that stopped between two roles as a follower, which never times out its
+   * leader.
    */
   public boolean isForgotten(RaftServer.Division division, QuorumMember self) {
     boolean listens = division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER;
@@ -66,7 +75,10 @@ public final class LeaderSilence {
         .anyMatch(known -> PeerNames.same(known, self) && !known.equals(self));
   }
 
-  /** Whether the last request of this member's own leader came so long ago. */
+  /**
+   * Returns whether the last request from this member's leader arrived more than the given number
+   * of milliseconds ago.
+   */
   static boolean isSilent(RaftServer.Division division, long ms) {
     return division
             .getInfo()

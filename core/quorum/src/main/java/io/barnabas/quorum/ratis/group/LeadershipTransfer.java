@@ -14,7 +14,9 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Lets another voter lead: the one whose log ends last, or else the next. */
+/**
+ * Transfers the quorum's leadership to another voter, trying the voter with the longest log first.
+ */
 final class LeadershipTransfer {
   private static final long TIMEOUT_MS = 1_000;
 
@@ -28,7 +30,10 @@ final class LeadershipTransfer {
     this.callIds = callIds;
   }
 
-  /** Waits for each of the others in turn. Whether this node does not lead now. */
+  /**
+   * Tries to transfer the leadership to each other voter in turn, blocking up to a second for each.
+   * Returns true if this node is not the leader afterwards.
+   */
   boolean carryOut() {
     RaftServer.Division division = node.division();
     if (division == null) {
@@ -70,12 +75,13 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Ratis (3.3.0) keeps a transfer that fails at once, as one to a stopped voter can. The leader
-   * would refuse every entry and every other transfer until the next election, and none would come.
+   * Clears a finished leadership transfer from Ratis's private state. Ratis (3.3.0) keeps a
+   * transfer that fails at once, such as one to a stopped voter. The leader would then refuse every
+   * entry and every other transfer until the next election, and none would come.
    */
   private static void forget(RaftServer.Division division, TransferLeadershipRequest ended) {
     Object transfers = PrivateFields.read(division, "transferLeadership");
-    @SuppressWarnings("unchecked") // Only null is put in.
+    @SuppressWarnings("unchecked") // The cast is safe, because only null is stored.
     var pending = (AtomicReference<@Nullable Object>) PrivateFields.read(transfers, "pending");
     Object transfer = pending.get();
     if (transfer != null && ended.equals(PrivateFields.read(transfer, "request"))) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalProgress {
   private final Clock clock;
 
-  /** The last moment at which this node is known to have had all that was committed. */
+  /** The last time at which this node is known to have applied all committed entries. */
   private final AtomicLong caughtUpNanos;
 
   LocalProgress(Clock clock) {
@@ -26,7 +26,10 @@ final class LocalProgress {
     caughtUpNanos = new AtomicLong(clock.nanoTime());
   }
 
-  /** Notes whether this node has caught up. Must be called now and then. */
+  /**
+   * Updates the time at which this node was last caught up with the leader. Must be called
+   * periodically.
+   */
   void observe(RaftServer.Division division) {
     DivisionInfo info = division.getInfo();
     if (info.isLeaderReady()) {
@@ -41,7 +44,10 @@ final class LocalProgress {
     }
   }
 
-  /** Each request of the leader says how far the members have committed. */
+  /**
+   * Returns whether this node has applied the highest commit index of any member. Each request from
+   * the leader carries those indexes.
+   */
   private static boolean hasAppliedAll(RaftServer.Division division) {
     long committed = -1;
     for (CommitInfoProto member : division.getCommitInfos()) {
@@ -56,9 +62,8 @@ final class LocalProgress {
   }
 
   /**
-   * The vote and the lag now. Never waits.
-   *
-   * @param division null before the group is begun
+   * Returns this node's current vote and lag. Never waits.
+   * @param division null before the Raft group has started
    */
   QuorumStatus.Own of(RaftServer.@Nullable Division division) {
     if (division == null) {
@@ -73,7 +78,10 @@ final class LocalProgress {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - knownNanos);
   }
 
-  /** Ratis reads the file of its vote when the group begins, and keeps the content in memory. */
+  /**
+   * Returns the id of the node that this node voted for in its current term, or empty if none. This
+   * does not touch the disk, because Ratis keeps the vote in memory.
+   */
   private static OptionalInt vote(RaftServer.Division division) {
     try {
       RaftPeerId vote = division.getRaftLog().loadMetadata().getVotedFor();

@@ -17,25 +17,27 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 
 /**
- * Writes the files with which a Ratis group begins from a state: a snapshot, and a term after all
- * that may have had a leader.
+ * Writes the files from which a new Raft group starts with existing metadata: a snapshot, and a
+ * term that is at least as high as any that may have had a leader.
  */
 public final class NewGroup {
-  /** More than the terms that lost voters may have begun since this node heard of them. */
+  /**
+   * The number of terms that a re-bootstrap skips. It exceeds the terms that the lost voters may
+   * have started since this node last had contact with them.
+   */
   private static final int SKIPPED_TERMS = 1_000;
 
   private NewGroup() {}
 
   /**
    * Re-bootstraps a cluster from a node's directory, with this node as the only voter.
-   *
-   * @param own what the directory says; replaced at the end
-   * @param stored what the cluster goes on with
+   * @param own the directory's current cluster file, which is replaced as the last step
+   * @param stored the metadata with which the cluster continues
    */
   public static ClusterFile rebootstrap(RatisOptions options, ClusterFile own, StoredGroup stored)
       throws IOException {
     InitialState origin = options.heritage().maker().of(stored);
-    // A node that was to have a vote and has none yet is not forgotten.
+    // Nodes that were invited to vote but are not voters yet stay invited.
     List<Integer> invited =
         Stream.concat(stored.voters().stream().map(QuorumMember::nodeId), own.invited().stream())
             .filter(node -> node != options.nodeId())
@@ -53,11 +55,10 @@ public final class NewGroup {
   }
 
   /**
-   * Bootstraps a group with a state and one voter. A crash before the end leaves the directory as
-   * it was, but for unused files, which the next try removes.
-   *
-   * @param cluster says so; written last
-   * @param term after which the group's own terms begin
+   * Writes the files of a new Raft group with the given state and one voter. A crash before the end
+   * leaves the directory as it was, except for unused files that the next attempt removes.
+   * @param cluster the cluster file that describes the new group; it is written last
+   * @param term the term after which the group's own terms begin
    */
   public static void bootstrap(Path directory, ClusterFile cluster, InitialState origin, long term)
       throws IOException {

@@ -14,8 +14,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis does not run without a collector of its measurements; this one keeps nothing, and so holds
- * on to nothing of a quorum that is closed. Found by {@code ServiceLoader}.
+ * A metrics registry for Ratis that discards everything. Ratis does not run without a registry, and
+ * this one keeps no references to a closed quorum. It is found by {@code ServiceLoader}.
  */
 public final class NoMetrics extends MetricRegistries {
   private static final Timekeeper TIMEKEEPER = () -> () -> 0;

@@ -16,20 +16,26 @@ import org.apache.ratis.util.PeerProxyMap;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * The addresses to which Ratis sends. Ratis (3.3.0) keeps the first address that it has seen of a
- * member until the process ends. Safe for use by any thread.
+ * Updates the addresses to which Ratis sends. Ratis (3.3.0) would otherwise keep the first address
+ * that it has seen for a member until the process ends. Thread-safe.
  */
 public final class PeerAddresses {
   private PeerAddresses() {}
 
-  /** Has Ratis send to the observers in the newest list of members, and to these voters. */
+  /**
+   * Makes Ratis use the current addresses of the given voters, and of the observers in the given
+   * Raft configuration.
+   */
   public static void follow(
       World world, RaftNode node, RaftConfiguration members, List<QuorumMember> voters) {
     members.getCurrentPeers(RaftPeerRole.LISTENER).forEach(observer -> use(world, node, observer));
     voters.forEach(voter -> use(world, node, PeerNames.peer(voter, RaftPeerRole.FOLLOWER)));
   }
 
-  /** Has Ratis send to this address of a member. A sender connects anew after its next failure. */
+  /**
+   * Makes Ratis use this address for a member, and closes the connection to its former address. A
+   * sender reconnects after its next failure.
+   */
   public static void use(World world, RaftNode node, RaftPeer member) {
     PeerProxyMap<?> connections = ((GrpcServicesImpl) node.server().getServerRpc()).getProxies();
     CheckedSupplier<? extends Closeable, IOException> former;

@@ -2,11 +2,14 @@ package io.barnabas.quorum.ratis.group;
 
 import java.lang.reflect.Field;
 
-/** Reads fields of Ratis to which it has no public way. */
+/** Reads private fields of Ratis by reflection, where it has no public accessor. */
 final class PrivateFields {
   private PrivateFields() {}
 
-  /** A field that the object's own class declares, and that is never null. */
+  /**
+   * Returns the value of a private field by reflection. The object's own class must declare the
+   * field, and its value must not be null.
+   */
   static Object read(Object owner, String name) {
     try {
       Field field = owner.getClass().getDeclaredField(name);

@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was proposed here and not decided yet. Only what is applied decides: an entry that Ratis
- * lost sight of may still be committed by the next leader. Safe for use by any thread.
+ * Tracks this node's proposals whose outcome is not known yet. Once an entry is in the Raft log,
+ * only an applied entry decides its outcome, because the next leader may still commit an entry that
+ * Ratis has reported as failed. Thread-safe.
  */
 public final class Proposals {
   static final class Proposal {
@@ -48,7 +49,10 @@ public final class Proposals {
     this.max = max;
   }
 
-  /** Nothing if too many are open. */
+  /**
+   * Registers a new pending proposal and returns it, or returns null if too many are pending.
+   * Throws if the quorum has ended.
+   */
   synchronized @Nullable Proposal add(long expectedIndex) throws IOException {
     if (ended != null) {
       throw new IOException(ended.getMessage(), ended);
@@ -74,12 +78,15 @@ public final class Proposals {
         .orElse(0L);
   }
 
-  /** A call that is no proposal. */
+  /** Returns a fresh Ratis call id for a request that is not a proposal. */
   synchronized long nextCallId() {
     return ++lastCallId;
   }
 
-  /** From now on the entry may be committed, whatever Ratis reports. */
+  /**
+   * Records that a proposal has entered the Raft log. From now on it may be committed, whatever
+   * failure Ratis reports.
+   */
   synchronized void reachedLog(long callId) {
     Proposal proposal = open.get(callId);
     if (proposal != null) {
@@ -87,7 +94,10 @@ public final class Proposals {
     }
   }
 
-  /** Ratis refused; that is believed only if the entry has not come as far as its log. */
+  /**
+   * Fails a proposal that Ratis has rejected, unless its entry has already entered the Raft log and
+   * so may still be committed.
+   */
   void refused(Proposal proposal, IOException reason) {
     synchronized (this) {
       if (proposal.reachedLog || open.remove(proposal.callId) == null) {
@@ -98,11 +108,11 @@ public final class Proposals {
   }
 
   /**
-   * An entry was applied, or refused because another one was first.
-   *
-   * @param callId of a proposal of this node in this life, 0 if it is no such
-   * @param taken whether the entry has become the one at {@code index}
-   * @param index that of the last entry now
+   * Completes pending proposals after a committed Raft entry was processed: the entry's own
+   * proposal, and with false all proposals whose expected index is now stale.
+   * @param callId the call id if this process proposed the entry, and otherwise 0
+   * @param taken whether the entry was accepted and now has the given {@code index}
+   * @param index the index of the last accepted entry
    */
   void applied(long callId, boolean taken, long index) {
     List<Proposal> beaten = new ArrayList<>();
@@ -124,12 +134,18 @@ public final class Proposals {
     beaten.forEach(proposal -> proposal.outcome.complete(false));
   }
 
-  /** A snapshot was taken over: what it was made of is not known. */
+  /**
+   * Fails the pending proposals that a newly loaded snapshot has passed. Their outcome is unknown,
+   * because the snapshot does not show which entries it includes.
+   */
   void skippedTo(long index) {
     fail(index, new IOException("A snapshot was taken over, in which the entry may be"));
   }
 
-  /** Nothing is applied any more. */
+  /**
+   * Fails all pending proposals with the given reason and rejects new ones, because no more entries
+   * will be applied.
+   */
   public void end(IOException reason) {
     synchronized (this) {
       if (ended == null) {

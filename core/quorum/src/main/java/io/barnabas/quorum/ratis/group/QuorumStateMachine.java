@@ -33,32 +33,45 @@ import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Ratis applies its log to: counts the entries that were decided on the one before them, tells
- * these, and drops the others. The count goes into snapshots. One for each time that Ratis starts.
+ * The state machine to which Ratis applies its committed log. It accepts an entry only if the
+ * entry's expected index equals the number of entries accepted so far, delivers it to the listener,
+ * and drops all other entries. That number is the quorum's own index, and is stored in snapshots.
+ * Each start of the Raft group has a new instance.
  */
 final class QuorumStateMachine extends BaseStateMachine {
-  /** So many places are remembered, to tell how far others are. */
+  /**
+   * The number of recent mappings from Raft index to quorum index that are kept for reporting other
+   * members' progress.
+   */
   private static final int MAX_PLACES = 4096;
 
-  /** Hears of what happens beside the entries. May be called with Ratis's locks held. */
+  /**
+   * Receives the state machine's events other than committed entries. It may be called while Ratis
+   * holds its locks.
+   */
   interface Events {
-    /** A node was elected, or is followed from now on, in a term. */
+    /** Called when a node was elected in the given term, or when this node starts to follow it. */
     void leaderChanged(RaftPeerId leader, long term);
 
-    /** This node does not lead any more. */
+    /** Called when this node has lost the quorum's leadership. */
     void deposed();
 
-    /** Members have changed, perhaps. */
+    /**
+     * Called when a Raft configuration entry was applied, so the quorum's members may have changed.
+     */
     void configurationChanged();
 
     /**
-     * So many bytes were applied since the last snapshot that another one is due.
-     *
-     * @param responded to be called once it is there, or will not come
+     * Called when enough bytes were applied since the last snapshot that another snapshot should be
+     * taken.
+     * @param responded must be run once the snapshot is taken or has failed
      */
     void snapshotDue(Runnable responded);
 
-    /** A full or failed disk, or a broken promise; Ratis does not go on, or must not. */
+    /**
+     * Called when Ratis cannot or must not continue, because the disk is full or has failed, or an
+     * entry or snapshot could not be applied.
+     */
     void failed(IOException cause);
   }
 
@@ -70,26 +83,39 @@ final class QuorumStateMachine extends BaseStateMachine {
   private final SnapshotPolicy snapshotsDue;
   private final SnapshotFiles storage = new SnapshotFiles();
 
-  /** The last entry about the members that was applied since Ratis began. */
+  /**
+   * The last Raft configuration entry that was applied since this state machine started, if any.
+   */
   private volatile Optional<LogEntryProto> members = Optional.empty();
 
-  /** Set before Ratis reports any leader, which may be earlier than the group's start returns. */
+  /**
+   * Ratis's handle for this node's group. It is set before Ratis reports any leader, which can
+   * happen before the group's start returns.
+   */
   private volatile RaftServer.@Nullable Division division;
 
-  // Of the thread that applies.
+  // Only the thread that applies entries uses the following fields.
   private long index;
   private int configurationTerm;
 
-  /** Raft index to ours, of late; guarded by itself. */
+  /** Maps recent Raft indexes to the quorum's own entry indexes. Guarded by its own monitor. */
   private final TreeMap<Long, Long> places = new TreeMap<>();
 
-  /** In the terms up to it, this node is not active any more, nor will it be. */
+  /**
+   * The term in which this node last lost its leadership, or -1. It must not be reported as the
+   * active controller for this or any earlier term.
+   */
   private volatile long deposedTerm = -1;
 
-  /** Nothing if no change of members was applied since the start. */
+  /**
+   * The members after the last completed configuration change, or null if none was applied since
+   * this state machine started.
+   */
   private volatile @Nullable Settled settled;
 
-  /** The members, as of a change that is committed and complete. */
+  /**
+   * The quorum's voters and observers after a configuration change that is committed and complete.
+   */
   record Settled(List<QuorumMember> voters, List<QuorumMember> listeners) {}
 
   QuorumStateMachine(
@@ -118,7 +144,10 @@ final class QuorumStateMachine extends BaseStateMachine {
     getLifeCycle().transition(LifeCycle.State.RUNNING);
   }
 
-  /** Called before an installed snapshot is put in place, with a lock of the server's held. */
+  /**
+   * Pauses the state machine and fsyncs a snapshot received from the leader. Ratis calls this,
+   * holding a server lock, before it installs that snapshot.
+   */
   @Override
   public void pause() {
     if (getLifeCycle().getCurrentState() == LifeCycle.State.RUNNING) {
@@ -169,7 +198,8 @@ final class QuorumStateMachine extends BaseStateMachine {
       throw new IOException("Entry %s is not told yet".formatted(index));
     }
     if (index < reporter.index()) {
-      // Restarted in the midst: the listener is still ahead.
+      // Ratis was restarted and is still replaying, so the listener's state is ahead of this index.
+      // No snapshot is taken.
       return -1;
     }
     byte[] state;
@@ -229,14 +259,17 @@ final class QuorumStateMachine extends BaseStateMachine {
     proposals.applied(own ? entry.getCallId() : 0, taken, index);
   }
 
-  /** An entry as Ratis stores it. */
+  /** Encodes a proposal for the Raft log: its expected index as 8 bytes, followed by the entry. */
   static ByteString encode(long expectedIndex, byte[] entry) {
     ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + entry.length);
     bytes.putLong(expectedIndex).put(entry).flip();
     return ByteString.copyFrom(bytes);
   }
 
-  /** The index of the entry that one was decided on, as Ratis stores both. */
+  /**
+   * Decodes the expected index from a proposal in the Raft log. It is the index of the last entry
+   * on which the proposal was based.
+   */
   static long expectedIndex(ByteString data) {
     return data.substring(0, Long.BYTES).asReadOnlyByteBuffer().getLong();
   }
@@ -245,7 +278,10 @@ final class QuorumStateMachine extends BaseStateMachine {
     return data.substring(Long.BYTES).toByteArray();
   }
 
-  /** Asked once all that was committed when the reader asked is applied here. */
+  /**
+   * Responds to a linearizable read with the index of the last delivered entry. Ratis calls this
+   * once this node has applied everything that was committed when the read began.
+   */
   @Override
   public CompletableFuture<Message> query(Message request) {
     return CompletableFuture.completedFuture(
@@ -266,7 +302,10 @@ final class QuorumStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Our index of the last entry up to a Raft index, -1 if that is long ago. */
+  /**
+   * Converts a Raft index to the quorum's own index of the last entry at or before it. Returns -1
+   * if the Raft index is too old to be remembered.
+   */
   long ownIndex(long raftIndex) {
     synchronized (places) {
       Map.Entry<Long, Long> place = places.floorEntry(raftIndex);
@@ -292,7 +331,8 @@ final class QuorumStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyNotLeader(java.util.Collection<TransactionContext> pending) {
-    // The term may have moved on; one in which this node leads has not begun.
+    // The term may already have advanced. Using it is safe, because this node cannot be leading in
+    // that term yet.
     deposedTerm = currentTerm();
     events.deposed();
   }
@@ -317,7 +357,10 @@ final class QuorumStateMachine extends BaseStateMachine {
     events.configurationChanged();
   }
 
-  /** Ratis has applied the entry that it begins a term with, and so all before it. */
+  /**
+   * Reports this node as the active controller, unless it was deposed meanwhile. Ratis calls this
+   * once the leader has applied the first entry of its term, and so all earlier entries.
+   */
   @Override
   public void notifyLeaderReady() {
     if (configurationTerm > deposedTerm) {

@@ -45,7 +45,10 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis's server, and its one group once there is one. */
+/**
+ * Wraps this node's Ratis server and its single Raft group, which can be started, stopped and
+ * restarted while the server keeps listening.
+ */
 public final class RaftNode {
   private final Clock clock;
   private final RatisOptions options;
@@ -56,12 +59,15 @@ public final class RaftNode {
   private final RaftRequestAdmission gate;
   private volatile RaftServer.@Nullable Division division;
 
-  /** Whether the group started as one that may stand for election. */
+  /**
+   * Whether the Raft group was started as a voter, so that it can start elections. This changes
+   * only with a restart of the group.
+   */
   private volatile boolean mayStand;
 
   private volatile int timeoutFactor = 1;
 
-  /** The longest time that storing a vote has taken since it was last asked for. */
+  /** The longest time that storing a vote has taken since this value was last read and reset. */
   private final AtomicLong voteNanos = new AtomicLong();
 
   private RaftNode(
@@ -81,11 +87,10 @@ public final class RaftNode {
   }
 
   /**
-   * Listens, without a group.
-   *
-   * @param gate lets other servers' requests through while the group runs
-   * @param check is told the followers' responses
-   * @throws IOException with a message for the operator, if it cannot
+   * Starts the Ratis server on the quorum's port, without a Raft group yet.
+   * @param gate admits other servers' requests while the group runs
+   * @param check receives the followers' responses
+   * @throws IOException with a message for the operator, if the server cannot start
    */
   public static RaftNode listen(
       Clock clock,
@@ -138,7 +143,7 @@ public final class RaftNode {
     return id;
   }
 
-  /** Nothing before the group is begun. */
+  /** Returns Ratis's handle for this node's Raft group, or null before the group's first start. */
   public RaftServer.@Nullable Division division() {
     return division;
   }
@@ -155,9 +160,8 @@ public final class RaftNode {
   }
 
   /**
-   * Begins the group, or goes on with what is on disk.
-   *
-   * @param votes whether this node has a vote, as far as its disk says
+   * Starts the Raft group for the first time in this process, from its files on disk if it has any.
+   * @param votes whether this node is a voter according to its files
    */
   void begin(ClusterFile cluster, boolean votes) throws IOException {
     Path state = cluster.raftDirectory(options.directory());
@@ -218,7 +222,10 @@ public final class RaftNode {
     return peers;
   }
 
-  /** Ends the group here, and waits for its threads. */
+  /**
+   * Stops the Raft group on this node and waits for its threads. Its files are kept, and the server
+   * keeps listening.
+   */
   void stop(ClusterFile cluster) throws IOException {
     prepareEnd();
     RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
@@ -227,7 +234,10 @@ public final class RaftNode {
             GroupManagementRequest.newRemove(ClientId.randomId(), id, 2, groupId, false, false)));
   }
 
-  /** Begins the group again after a {@link #stop}; fails while the former one uses its files. */
+  /**
+   * Starts the Raft group again after a {@link #stop}. Fails while the previous instance still uses
+   * its files.
+   */
   void goOn(ClusterFile cluster, boolean votes) throws IOException {
     add(cluster, votes);
   }
@@ -264,7 +274,10 @@ public final class RaftNode {
     }
   }
 
-  /** Makes the election timeouts this many times their settings, also after a restart. */
+  /**
+   * Sets the factor by which the configured election timeouts are multiplied. It also applies after
+   * a restart of the group.
+   */
   public void stretchTimeouts(int factor) {
     if (factor != timeoutFactor) {
       timeoutFactor = factor;
@@ -272,12 +285,15 @@ public final class RaftNode {
     }
   }
 
-  /** The factor in effect. The timer of a member without a vote sleeps for a day anyway. */
+  /**
+   * Returns the factor by which the election timeouts are currently multiplied. It is 1 for an
+   * observer, whose timeout is a day anyway.
+   */
   public int factor() {
     return mayStand ? timeoutFactor : 1;
   }
 
-  /** The longest time that storing a vote has taken since the last call. */
+  /** Returns the longest time that storing a vote has taken since the last call, and resets it. */
   public long takeVoteNanos() {
     return voteNanos.getAndSet(0);
   }
@@ -292,16 +308,16 @@ public final class RaftNode {
     return gate;
   }
 
-  /** Whether the group started as one that may stand for election. */
+  /** Returns whether the Raft group was started as a voter, so that it can start elections. */
   public boolean mayStand() {
     return mayStand;
   }
 
   /**
-   * Whether the group may begin anew as one that may stand for election, once this node has a vote.
-   * A restart before the commit would delay the change that gives the vote. But if the leader is
-   * gone, the others may need this vote to elect the next one. Until the restart this node refuses
-   * it: Ratis takes a leader for alive as long as the election timer sleeps.
+   * Returns whether a group that was started as an observer may restart as a voter now, after its
+   * promotion. It waits until the promotion is committed, because an earlier restart would delay
+   * that. But it restarts at once if the leader is silent, since the next election may need this
+   * vote: until the restart Ratis refuses it, because its election timer never expires.
    */
   public boolean mayTakeVote() {
     RaftServer.Division current = division;
@@ -312,8 +328,9 @@ public final class RaftNode {
   }
 
   /**
-   * Whether this node has a vote in the newest list of members. While a node catches up, it passes
-   * through older lists. One of them may have the vote that the node had before.
+   * Returns whether this node is a voter and has received all committed entries. A node that is
+   * still catching up passes through older configurations, which may show a vote that it has since
+   * lost.
    */
   public boolean hasCurrentVote() {
     RaftServer.Division current = division;
@@ -325,15 +342,16 @@ public final class RaftNode {
         && hasVote();
   }
 
-  /** Whether this node has a vote by the members that it knows. */
+  /** Returns whether this node is a voter in the latest Raft configuration that it has received. */
   boolean hasVote() {
     RaftConfiguration members = configuration();
     return members != null && members.getPeer(id, RaftPeerRole.FOLLOWER) != null;
   }
 
   /**
-   * Whether Ratis (3.3.0) waits for a leader before it votes here. It does so if this node stopped
-   * while it got its vote. The others may need that vote to have a leader.
+   * Returns whether Ratis (3.3.0) refuses to vote on this node until a leader has contacted it.
+   * That happens if the node stopped while it was being promoted. The other voters may need its
+   * vote to elect any leader.
    */
   public boolean waitsForLeader() {
     RaftServer.Division current = division;
@@ -342,7 +360,10 @@ public final class RaftNode {
         && hasVote();
   }
 
-  /** Ends that by a heartbeat without content, as if from another voter that leads. */
+  /**
+   * Makes Ratis start voting when it is stuck waiting for a first contact from a leader. Sends it
+   * an empty heartbeat that appears to come from another voter.
+   */
   public void takePart() {
     RaftServer.Division current = division;
     if (current == null) {
@@ -373,13 +394,17 @@ public final class RaftNode {
         .build();
   }
 
-  /** Whether Ratis takes this node for a voter. */
+  /**
+   * Returns whether Ratis currently runs this node in a voter's role, as opposed to an observer's.
+   */
   public boolean votes() {
     RaftServer.Division current = division;
     return current != null && current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
   }
 
-  /** Whether this node has committed an index, and has entries behind it. */
+  /**
+   * Returns whether this node has committed the given Raft index and has further entries after it.
+   */
   public boolean isPast(long index) {
     RaftServer.Division current = division;
     return current != null
@@ -387,7 +412,10 @@ public final class RaftNode {
         && current.getRaftLog().getNextIndex() > index + 1;
   }
 
-  /** As {@link CommitEntries#isOneDue}. */
+  /**
+   * Returns whether the leader will still append an entry with the commit index to this node's log,
+   * even if nothing more is proposed.
+   */
   public boolean isCommitEntryDue() {
     RaftServer.Division current = division;
     return current != null && CommitEntries.isOneDue(current.getRaftLog());

@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of Ratis, which may hold up its callers: a thread of its own makes them all, in order. Each
- * is made or fails. Safe for use by any thread.
+ * Makes calls into Ratis in order on a dedicated thread, because they can block their caller. Each
+ * call is either made or reported as failed. Thread-safe.
  */
 final class RatisCallThread {
-  /** So many wait at most. */
+  /** The maximum number of queued calls into Ratis. Further calls fail at once. */
   private static final int MAX_WAITING = 1_000;
 
   private record Call(Runnable make, Consumer<IOException> fail) {}
@@ -35,7 +35,8 @@ final class RatisCallThread {
   }
 
   /**
-   * Begins to make what was added. A new thread replaces the former one, which may hang in a call.
+   * Starts a thread that makes the queued calls. It replaces any previous thread, which may be hung
+   * in a call.
    */
   void start() {
     monitor.lock();
@@ -52,9 +53,8 @@ final class RatisCallThread {
   }
 
   /**
-   * Adds a call; never waits.
-   *
-   * @param fail told why the call will not be made
+   * Queues a call into Ratis. Never waits.
+   * @param fail receives the reason if the call is rejected or throws
    */
   void add(Runnable make, Consumer<IOException> fail) {
     IOException refusal;
@@ -95,7 +95,7 @@ final class RatisCallThread {
     }
   }
 
-  /** Takes no more calls, and waits until those that were added are made. */
+  /** Rejects new calls, and blocks until the queued calls have been made. */
   void finish() {
     WorldThread making;
     monitor.lock();
@@ -111,7 +111,7 @@ final class RatisCallThread {
     }
   }
 
-  /** What was not made yet fails. Does not wait. */
+  /** Rejects new calls and fails all queued calls, without waiting for the thread. */
   void end() {
     List<Call> left;
     monitor.lock();

@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 public final class RatisGroup implements QuorumStateMachine.Events {
   private static final Logger LOG = QuorumLogger.LOG;
 
-  /** While so many are open, another one is refused. */
+  /** The maximum number of proposals whose outcome is pending. Further proposals are refused. */
   public static final int MAX_OPEN_PROPOSALS = 16;
 
   private static final long SETTLE_NANOS = 2_000_000_000L;
@@ -83,7 +83,10 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     monitor = world.threads().newMonitor();
   }
 
-  /** Called by Ratis whenever the group starts. */
+  /**
+   * Creates a new state machine and makes it the current one. Ratis calls this whenever the Raft
+   * group starts.
+   */
   public StateMachine newStateMachine() {
     QuorumStateMachine created =
         new QuorumStateMachine(
@@ -98,9 +101,9 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   }
 
   /**
-   * Waits until all that is known here to be committed is told.
-   *
-   * @param votes whether this node has a vote, as far as its disk says
+   * Starts the Raft group, and blocks until all entries that this node knows to be committed are
+   * delivered to the listener.
+   * @param votes whether this node is a voter according to its files
    */
   public void start(boolean votes) throws IOException {
     node.begin(cluster, votes);
@@ -123,9 +126,9 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   }
 
   /**
-   * Begins anew, as after a change of this node's role, which Ratis takes up only when it starts. A
-   * server that hangs is left behind as soon as it uses no files any more; until then this is to be
-   * called again.
+   * Stops and starts the Raft group, for example after a change of this node's role, which Ratis
+   * applies only at a start. If the old server hangs and still uses its files, the restart stays
+   * incomplete and this must be called again.
    */
   public void restart() throws IOException {
     boolean hasStopped = restart.stop();
@@ -134,14 +137,16 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     restart.start(hasStopped);
   }
 
-  /** Whether a {@link #restart} has not come to its end. */
+  /**
+   * Returns whether the Raft group was stopped for a {@link #restart} and has not started again.
+   */
   public boolean isRestarting() {
     return restart.isUnderWay();
   }
 
   /**
-   * Stops the group until {@link #resume}. The node knows no leader meanwhile, so its broker sends
-   * no heartbeats and is fenced, instead of serving with metadata that grows old.
+   * Stops the Raft group until {@link #resume}. The node has no leader meanwhile, so its broker
+   * sends no heartbeats and is fenced, instead of serving with stale metadata.
    */
   public void suspend() throws IOException {
     boolean _ = restart.stop();
@@ -160,14 +165,20 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     return lacksSpace;
   }
 
-  /** Starts a suspended group again. Its last fsync may have failed, so that is made up for. */
+  /**
+   * Restarts a suspended Raft group. First rewrites and fsyncs the log's open segment, because its
+   * last fsync may have failed.
+   */
   public void resume() throws IOException {
     cluster.fsyncOpenSegment(options.directory());
     lacksSpace = false;
     restart();
   }
 
-  /** Calls Ratis on a thread that it may hold up. */
+  /**
+   * Queues an action for the dedicated thread that makes blocking calls into Ratis. A failure is
+   * only logged.
+   */
   public void call(Runnable call) {
     calls.add(call, cause -> LOG.info("Not done: {}", cause.getMessage()));
   }
@@ -178,7 +189,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     wake();
   }
 
-  /** The same after a while, unless it is cancelled before. */
+  /** Schedules a restart of the Raft group after the given delay. The returned timer cancels it. */
   public Clock.Timer restartIn(long nanos) {
     return world.clock().schedule(nanos, this::restartSoon);
   }
@@ -188,7 +199,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     return proposals.waitingNanos();
   }
 
-  /** Whether a restart was asked for since the last call. */
+  /** Returns whether a restart of the Raft group was requested, and clears the request. */
   public boolean takeRestart() {
     boolean due = restartDue;
     restartDue = false;
@@ -263,8 +274,9 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   }
 
   /**
-   * The last entry that is applied here, once that is all that the leader knows to be committed.
-   * That a node leads is Ratis's word, which may be out of date: see {@link LeadershipCheck}.
+   * Returns the index of the last entry applied on this node, once it has applied everything that
+   * the leader has committed. This relies on Ratis's possibly stale view of who leads, so a
+   * linearizable read also needs a {@link LeadershipCheck}.
    */
   public CompletableFuture<Long> appliedIndex() {
     CompletableFuture<Long> index = new CompletableFuture<>();
@@ -274,7 +286,8 @@ public final class RatisGroup implements QuorumStateMachine.Events {
 
   private void readAppliedIndex(CompletableFuture<Long> index) {
     RaftServer.Division division = Objects.requireNonNull(node.division());
-    // Alone, a leader that has not applied its term's first entry would respond too early.
+    // An only voter that has not applied the first entry of its term would respond with too low an
+    // index.
     if (division.getInfo().isLeader() && !division.getInfo().isLeaderReady()) {
       index.completeExceptionally(new IOException("The leader is not ready yet"));
       return;
@@ -327,7 +340,10 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     wake(null);
   }
 
-  /** Ratis itself counts entries only, however large they are. */
+  /**
+   * Requests a snapshot from Ratis because enough bytes were applied. Ratis's own trigger counts
+   * only entries, whatever their size.
+   */
   @Override
   public void snapshotDue(Runnable responded) {
     calls.add(
@@ -369,7 +385,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     wake(null);
   }
 
-  /** Makes the supervisor look at the group now. */
+  /** Wakes the supervisor's thread, so that it checks the Raft group at once. */
   public void wake() {
     wake(null);
   }
@@ -388,9 +404,9 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   }
 
   /**
-   * Waits for something new about the leader or the members, at most for some time.
-   *
-   * @return by how many nanoseconds it returns late; negative if early
+   * Blocks until the leader or the members change or the supervisor is woken, but at most for the
+   * given time.
+   * @return by how many nanoseconds it returns after the deadline; negative if before
    */
   public long awaitNews(long nanos) {
     long deadlineNanos = world.clock().nanoTime() + nanos;
@@ -404,7 +420,10 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     }
   }
 
-  /** Ratis tells of new leaders only, not that there is none; so it is asked as well. */
+  /**
+   * Reports the latest leader change to the listener. Also polls Ratis for the absence of a leader,
+   * which Ratis never announces.
+   */
   public void tellLeader() {
     Elected last;
     monitor.lock();
@@ -436,7 +455,10 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     wake(null);
   }
 
-  /** To be called by the supervisor, without any of Ratis's locks. */
+  /**
+   * Fails the quorum permanently on this node: logs the cause, notifies the listener, and fails all
+   * pending proposals. The supervisor calls this, without holding any of Ratis's locks.
+   */
   public void tellFailure(IOException cause) {
     failure = cause;
     LOG.error("The quorum has failed on this node: {}", cause.getMessage());
@@ -444,12 +466,18 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     proposals.end(cause);
   }
 
-  /** Lets another voter lead, if this node leads. Whether one does. */
+  /**
+   * Transfers the leadership to another voter if this node leads. Returns true if this node is not
+   * the leader afterwards.
+   */
   public boolean handOver() {
     return new LeadershipTransfer(node, clientId, proposals::nextCallId).carryOut();
   }
 
-  /** Waits a little for what was proposed, then hands over. */
+  /**
+   * Prepares for shutdown: waits up to two seconds for pending proposals, and then transfers the
+   * leadership if this node leads.
+   */
   public void stop() {
     monitor.update(() -> stopping = true);
     calls.finish();
@@ -464,7 +492,9 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     }
   }
 
-  /** Nothing is told any more, and what was not asked of Ratis yet never is. */
+  /**
+   * Stops all notifications to the listener, and fails the calls into Ratis that are still queued.
+   */
   public void end() {
     calls.end();
     reporter.end();

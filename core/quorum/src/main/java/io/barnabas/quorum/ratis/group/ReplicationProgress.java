@@ -24,7 +24,10 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** How far the members are, as this node sees it if it leads. Safe for use by any thread. */
+/**
+ * Reports the replication progress of the quorum's members. Only a leader has this information
+ * about other members. Thread-safe.
+ */
 public final class ReplicationProgress {
   private final RaftNode node;
   private final QuorumMember self;
@@ -61,7 +64,10 @@ public final class ReplicationProgress {
     return division == null ? Map.of() : followers(division);
   }
 
-  /** The last Raft entry that a follower is known to have, -1 if nothing is. */
+  /**
+   * Returns the index of the last Raft entry that a follower is known to have, or -1 if that is
+   * unknown.
+   */
   static long matchIndex(RaftServer.Division division, RaftPeerId id) {
     Follower follower = followers(division).get(id);
     return follower == null ? -1 : follower.matchIndex();
@@ -84,7 +90,8 @@ public final class ReplicationProgress {
     RoleInfoProto role = division.getInfo().getRoleInfoProto();
     long[] matches = division.getInfo().getFollowerMatchIndices();
     List<ServerRpcProto> infos = role.getLeaderInfo().getFollowerInfoList();
-    // Both go through the same senders; if these have changed in between, it is known next time.
+    // Both lists come from the same senders in the same order. If the senders changed between the
+    // two reads, this call reports no followers.
     if (matches != null && matches.length == infos.size()) {
       for (int i = 0; i < matches.length; i++) {
         followers.put(
@@ -96,9 +103,9 @@ public final class ReplicationProgress {
   }
 
   /**
-   * Whether this node leads and nothing is sent to some member any more. When a change of members
-   * fails, Ratis ends what it sends to all that it does not take for caught up, and it never takes
-   * a listener that was added at run time for that.
+   * Returns whether this node leads and Ratis has stopped replicating to some member. When a change
+   * of members fails, Ratis stops the senders of all members that it does not consider caught up,
+   * which always includes observers that were added at run time.
    */
   public boolean isMemberForgotten() {
     RaftServer.Division division = node.division();
@@ -119,7 +126,10 @@ public final class ReplicationProgress {
             .anyMatch(id -> !id.equals(node.id()) && !served.contains(id));
   }
 
-  /** Remembers the members that have caught up. Must be called now and then. */
+  /**
+   * Records the current time for each member that is caught up with the commit index. Must be
+   * called periodically.
+   */
   public void observe() {
     RaftServer.Division division = node.division();
     if (division != null) {
@@ -140,7 +150,10 @@ public final class ReplicationProgress {
     });
   }
 
-  /** Whether a member responds, and lacks at most what was committed just now. */
+  /**
+   * Returns whether a member has responded within an election timeout, and is at most 100 Raft
+   * entries behind the commit index.
+   */
   public boolean isCaughtUp(QuorumMember member) {
     Follower follower = followers().get(PeerNames.peerId(member));
     RaftServer.Division division = node.division();

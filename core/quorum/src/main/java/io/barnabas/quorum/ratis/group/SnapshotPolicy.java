@@ -1,8 +1,8 @@
 package io.barnabas.quorum.ratis.group;
 
 /**
- * When a snapshot is due by how many bytes were applied since the last one. For the thread that
- * applies, but for {@link #responded}.
+ * Decides when a snapshot is due, from the bytes applied since the last one. Only the thread that
+ * applies entries may use it, except for {@link #responded}.
  */
 final class SnapshotPolicy {
   private final int afterBytes;
@@ -15,25 +15,32 @@ final class SnapshotPolicy {
     dueBytes = afterBytes;
   }
 
-  /** Whether to ask for a snapshot now, which is to be {@link #responded}. */
+  /**
+   * Counts the bytes of an applied entry, and returns whether a snapshot should be requested now.
+   * If so, {@link #responded} must be called when that request has ended.
+   */
   boolean applied(int bytes) {
     unsavedBytes += bytes;
     if (asked || unsavedBytes < dueBytes) {
       return false;
     }
     asked = true;
-    // If nothing comes of it, it is asked for again; not at every entry.
+    // If the snapshot fails, it is requested again after a quarter of the usual bytes instead of at
+    // every entry.
     dueBytes = unsavedBytes + afterBytes / 4;
     return true;
   }
 
-  /** There is one with all that was applied. */
+  /** Resets the byte count, because a snapshot of all applied entries has been taken. */
   void taken() {
     unsavedBytes = 0;
     dueBytes = afterBytes;
   }
 
-  /** What was asked for is there, or will not come. */
+  /**
+   * Records that the requested snapshot has been taken or has failed, so that another may be
+   * requested.
+   */
   void responded() {
     asked = false;
   }

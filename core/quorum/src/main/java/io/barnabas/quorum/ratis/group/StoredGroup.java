@@ -45,14 +45,14 @@ import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * What Ratis has on disk of a group, read while no group runs there. All entries count, also those
- * of which this node never heard that a majority has them: a majority may have acknowledged them,
- * and a leader elected by all would keep them.
+ * Reads the Raft log and snapshots of a group that is not running. A replay includes entries that
+ * this node never saw committed, because a majority may have acknowledged them, and a leader
+ * elected by all voters would keep them.
  */
 public final class StoredGroup implements StoredEntries {
   private static final String MEMBERS = "raft-meta.conf";
 
-  /** The newest first. */
+  /** The group's snapshot files, the newest first. */
   private final List<Path> snapshots;
 
   private final Optional<Path> snapshot;
@@ -63,21 +63,33 @@ public final class StoredGroup implements StoredEntries {
   private List<QuorumMember> voters;
   private boolean hasMembers;
 
-  /** The first entry in the segments, even if the snapshot has it too. */
+  /**
+   * The index of the first entry in the log's segments, even if the snapshot includes that entry
+   * too.
+   */
   private long logStartIndex = Long.MAX_VALUE;
 
   /** Whether the segments have the snapshot's last entry, with the same term. */
   private boolean logMatchesSnapshot;
 
-  /** The entry in the file of the members, which has no checksum. */
+  /**
+   * The configuration entry from Ratis's file of members, {@code raft-meta.conf}, which has no
+   * checksum.
+   */
   private LogEntryProto noted = LogEntryProto.getDefaultInstance();
 
   private boolean isNoteWrong;
 
-  /** A gap or a repetition that loses no entry. Ratis would refuse it, or hang. */
+  /**
+   * The error for a gap or repetition in the log's segments that loses no entry, if one was found.
+   * Ratis would reject such a log, or hang.
+   */
   private Optional<IOException> unfit = Optional.empty();
 
-  /** An open segment that ends before the snapshot. Ratis would go on in it, and leave a gap. */
+  /**
+   * The open log segment, if it ends before the snapshot does. Ratis would continue to append to it
+   * and leave a gap.
+   */
   private Optional<Path> overtaken = Optional.empty();
 
   private StoredGroup(
@@ -115,7 +127,8 @@ public final class StoredGroup implements StoredEntries {
             SizeInBytes.valueOf(RatisSettings.entryBytes(tuning)),
             cluster.voters());
     if (cluster.restored() && stored.snapshot.isPresent()) {
-      // A copy that cannot be loaded must not pass for the newest.
+      // Reading verifies the snapshot, so that a corrupt restored copy cannot be chosen as the
+      // newest.
       var _ = SnapshotFiles.read(stored.snapshot.get());
     }
     stored.lookThrough(group.resolve("current").resolve(MEMBERS));
@@ -167,7 +180,10 @@ public final class StoredGroup implements StoredEntries {
     }
   }
 
-  /** Those behind the snapshot. Without one that is missing, the state would be another one. */
+  /**
+   * Passes each log entry after the snapshot to the consumer, and records inconsistencies between
+   * the files. Throws if an entry is missing, because the resulting state would be wrong.
+   */
   private void forEach(Consumer<LogEntryProto> reader) throws IOException {
     Optional<TermIndex> snapshotEnd = snapshot.map(SnapshotFiles::lastIn);
     long[] next = {snapshotEnd.map(TermIndex::getIndex).orElse(-1L) + 1};
@@ -208,7 +224,7 @@ public final class StoredGroup implements StoredEntries {
     return String.valueOf(segment.getPath().getFileName()).startsWith("log_inprogress_");
   }
 
-  /** The first number in the file's name. */
+  /** Returns the index of a segment's first entry, which is the first number in its file name. */
   private static long startIndex(LogSegmentPath segment) {
     String name = String.valueOf(segment.getPath().getFileName());
     return Long.parseLong(name.replaceFirst("^[^0-9]+([0-9]+).*", "$1"));
@@ -246,8 +262,8 @@ public final class StoredGroup implements StoredEntries {
   }
 
   /**
-   * Refuses files with which the node must not take part, although their entries can be read.
-   *
+   * Throws if the node must not take part in the quorum with these files although their entries are
+   * readable: the vote or members file is lost or wrong, or the segments have a gap or overlap.
    * @param group the folder of these files
    */
   public void check(Path group) throws IOException {
@@ -263,7 +279,10 @@ public final class StoredGroup implements StoredEntries {
     }
   }
 
-  /** Whether the file of the members is missing or wrong, and the log does not make up for it. */
+  /**
+   * Returns whether Ratis's file of members contradicts the log, or is missing while the log has no
+   * configuration entry either.
+   */
   public boolean lacksMembers() {
     boolean hasEntries =
         snapshot.filter(file -> SnapshotFiles.lastIn(file).getIndex() < end.index()).isPresent();
@@ -272,16 +291,15 @@ public final class StoredGroup implements StoredEntries {
 
   /**
    * Sets aside the segments that do not fit into the log, if the snapshot and the later segments
-   * have all their entries. A copy over an earlier copy leaves such files behind, because Ratis
-   * renames a segment when it closes it, and deletes old ones.
-   *
-   * @param directory the quorum's, as in its options
+   * have all their entries. Restoring a copy over an earlier copy leaves such files behind, because
+   * Ratis renames a segment when it closes it, and deletes old ones.
+   * @param directory the quorum's directory
    * @return whether there were any; then the group must be read again
    */
   public boolean setStaleSegmentsAside(Path directory) throws IOException {
     List<Path> stale = staleSegments();
     if (!stale.isEmpty() && snapshot.isPresent()) {
-      // Only a snapshot that can be loaded stands for the entries.
+      // Reading verifies the snapshot, which must be intact to replace the segments' entries.
       var _ = SnapshotFiles.read(snapshot.get());
     }
     for (Path file : stale) {
@@ -295,7 +313,10 @@ public final class StoredGroup implements StoredEntries {
     return !stale.isEmpty();
   }
 
-  /** Empty also if a segment that does not fit has an entry that no other file has. */
+  /**
+   * Returns the segments that do not fit into the log and whose entries all exist in other files.
+   * Returns none if any misfitting segment has an entry that no other file has.
+   */
   private List<Path> staleSegments() throws IOException {
     if (unfit.isEmpty() && segments.reversed().stream().skip(1).noneMatch(StoredGroup::isOpen)) {
       return List.of();
@@ -322,9 +343,9 @@ public final class StoredGroup implements StoredEntries {
   }
 
   /**
-   * Sets the newest snapshot aside if it may be damaged, and a sound older one and the log have all
-   * its entries. After {@link #check}, which refuses a log with a gap.
-   *
+   * Sets the newest snapshot aside if it has no matching checksum file, and an intact older
+   * snapshot and the log have all its entries. Call this after {@link #check}, which rejects a log
+   * with a gap.
    * @return whether it did; then the group must be read and checked again
    */
   public boolean setDoubtfulSnapshotAside() throws IOException {
@@ -349,12 +370,13 @@ public final class StoredGroup implements StoredEntries {
   }
 
   /**
-   * Removes an open segment of which the snapshot has every entry, and more. A node that dies while
-   * it installs its leader's snapshot leaves one. Ratis purges the closed ones itself.
+   * Deletes the open log segment if it ends before the snapshot does. A node that crashes while
+   * installing its leader's snapshot leaves such a segment. Ratis purges the closed segments
+   * itself.
    */
   public void purgeOvertakenSegment() throws IOException {
     if (overtaken.isPresent()) {
-      // Only a snapshot that can be loaded stands for the entries.
+      // Reading verifies the snapshot, which must be intact to replace the segment's entries.
       var _ = SnapshotFiles.read(snapshot.orElseThrow());
       Files.delete(overtaken.get());
     }
@@ -371,7 +393,7 @@ public final class StoredGroup implements StoredEntries {
                 place == 0 ? "" : ", which follows " + segments.get(place - 1).getPath()));
   }
 
-  /** The last entry. */
+  /** Returns the term and index of the last Raft entry in the stored log or snapshot. */
   public LogEnd end() {
     return end;
   }
@@ -381,7 +403,7 @@ public final class StoredGroup implements StoredEntries {
     return committed;
   }
 
-  /** The voters as of the last change of members that is here. */
+  /** Returns the voters according to the last configuration entry in the stored files. */
   public List<QuorumMember> voters() {
     return voters;
   }

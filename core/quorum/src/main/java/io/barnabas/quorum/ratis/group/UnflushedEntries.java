@@ -7,16 +7,19 @@ import java.util.function.LongPredicate;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Tells which entries a follower has taken from a leader and not fsynced yet. Ratis (3.3.0) drops a
- * request if one of its terms starts at the same index as in an unflushed request. Ratis still
- * confirms the dropped entries. So the {@link RaftRequestAdmission} holds back a request that
- * overlaps these entries.
+ * Tests whether the entry at an index was received from a leader but is not fsynced yet. Ratis
+ * (3.3.0) drops a request if one of its terms starts at the same index as in an unflushed request,
+ * but still confirms the dropped entries. So the {@link RaftRequestAdmission} delays a request that
+ * overlaps such entries.
  */
 public final class UnflushedEntries implements LongPredicate {
   private final Object indices;
   private final Method termAt;
 
-  /** Reads a private field of Ratis. */
+  /**
+   * Attaches by reflection to the private field in which Ratis tracks a follower's unflushed
+   * entries.
+   */
   public UnflushedEntries(RaftServer.Division division) {
     try {
       Field field = division.getClass().getDeclaredField("appendLogTermIndices");

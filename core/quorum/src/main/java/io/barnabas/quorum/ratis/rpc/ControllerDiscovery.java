@@ -22,19 +22,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Asks controllers for their cluster, role and log, and so finds out which node is at each
- * bootstrap server. Thread-safe.
+ * Queries controllers for their cluster, role and log end, and thereby learns which node is at each
+ * bootstrap server's address. Thread-safe.
  */
 public final class ControllerDiscovery {
   private static final long TIMEOUT_MS = 1_000;
 
-  /** A node that runs responds within it, however busy its machine is. */
+  /**
+   * The long timeout for a query to a controller. A running node responds within it, however busy
+   * its machine is.
+   */
   private static final long PATIENCE_MS = 8_000;
 
   private final RatisOptions options;
   private final MembershipRpc rpc;
 
-  /** The node that responded last at each bootstrap server. */
+  /** The id of the node that responded last at each bootstrap server's address. */
   private final Map<Voter, Integer> identified = new ConcurrentHashMap<>();
 
   public ControllerDiscovery(RatisOptions options, MembershipRpc rpc) {
@@ -43,8 +46,8 @@ public final class ControllerDiscovery {
   }
 
   /**
-   * The controllers of the settings, by id, as far as their ids are known. Bootstrap servers need
-   * not name the controller that has them in its own file.
+   * Returns the controllers in the settings whose node ids are known, sorted by id. This node is
+   * included if it is a controller, because its own bootstrap servers need not name it.
    */
   public List<Voter> named() {
     Map<Integer, Voter> byId = new TreeMap<>();
@@ -60,7 +63,10 @@ public final class ControllerDiscovery {
     return List.copyOf(byId.values());
   }
 
-  /** The same as members, whose directories are not known. */
+  /**
+   * Returns the controllers in the settings whose node ids are known, as members with a placeholder
+   * directory id of zero.
+   */
   public List<QuorumMember> namedMembers() {
     return named().stream()
         .map(voter -> new QuorumMember(voter.nodeId(), new UUID(0, 0), voter.host(), voter.port()))
@@ -73,8 +79,9 @@ public final class ControllerDiscovery {
   }
 
   /**
-   * A bootstrap server that is not an address of this node alone. This node may have responded
-   * there all the same: behind a load balancer, or under a name that all controllers share.
+   * Returns a bootstrap server whose address does not lead to this node alone, if there is one.
+   * This node may still have responded there, behind a load balancer or under a name that all
+   * controllers share.
    */
   public Optional<Voter> sharedServer() throws IOException {
     for (Voter server : bootstrapServers().toList()) {
@@ -106,16 +113,17 @@ public final class ControllerDiscovery {
   }
 
   /**
-   * The responses of these nodes and of the bootstrap servers, this node left out, as far as they
-   * respond soon.
+   * Sends the query to the given voters and to the bootstrap servers, except this node. Returns the
+   * responses that arrive within a second.
    */
   public CompletableFuture<Map<Voter, Response>> greet(MembershipQuery query, List<Voter> voters) {
     return greet(query, voters, TIMEOUT_MS);
   }
 
   /**
-   * The same before a decision that one of them may know to be wrong. Takes long only if a machine
-   * is off, or cannot be reached: where no node runs, the connection is refused.
+   * Sends the query to the given voters and to the bootstrap servers with a long timeout, before a
+   * decision that one of them could show to be wrong. This is slow only if a machine is off or
+   * unreachable; an address without a running node refuses the connection at once.
    */
   public CompletableFuture<Map<Voter, Response>> greetPatiently(
       MembershipQuery query, List<Voter> voters) {
@@ -151,7 +159,8 @@ public final class ControllerDiscovery {
     int nodeId = response.self().nodeId();
     boolean isSelf = nodeId == options.nodeId();
     if (asked.isBootstrapServer()) {
-      // Another node with this node's id must not pass for this one, or both could bootstrap.
+      // Another node with this node's id must not be mistaken for this node, or both could
+      // bootstrap.
       if (isSelf && !PeerNames.same(response.self(), options.self())) {
         return;
       }

@@ -16,21 +16,27 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 
-/** What nodes ask each other beside Raft, and their responses. */
+/**
+ * The requests and responses that nodes exchange besides Raft, to find their cluster and to join or
+ * leave its quorum.
+ */
 public sealed interface MembershipMessage {
   int VERSION = 2;
 
-  /** No response names more members. */
+  /** The maximum length of a list of members in a message. A longer list is rejected as invalid. */
   int MAX_MEMBERS = 10_000;
 
   enum Kind {
     /** Asks for the node's cluster, role and log. */
     GREET,
-    /** Says that a voter has started. */
+    /** Announces that a voter has started, so that the recipient reconnects to it at once. */
     HERE,
-    /** Asks to become a member, perhaps in place of the voter that the same node was. */
+    /**
+     * Requests to become an observer or a voter, possibly replacing the same node's voter with its
+     * former disk.
+     */
     JOIN,
-    /** Asks to take a voter's vote away. */
+    /** Requests the leader to remove a voter. */
     REMOVE
   }
 
@@ -41,7 +47,10 @@ public sealed interface MembershipMessage {
    */
   record Claim(CommittedEntry entry, boolean isKnownConflict) {}
 
-  /** What a node has found out about a {@link Claim}. */
+  /**
+   * The result of comparing a member's last committed entry, its {@link Claim}, with the leader's
+   * log.
+   */
   enum Comparison {
     /** There was no claim, or the node does not lead, or its release does not compare. */
     NONE,
@@ -52,13 +61,13 @@ public sealed interface MembershipMessage {
   }
 
   /**
-   * A request.
-   *
-   * @param clusterId the asking node's cluster, if it has one
+   * A request from one node to another about its cluster or the quorum's members.
+   * @param clusterId the requesting node's cluster, if it has one
    * @param member the member that the request is about
-   * @param vote whether the member is to have a vote
-   * @param generation the bootstrap that the asking node belongs to, if it has a cluster
-   * @param invited whether the member was promised a vote when the cluster was bootstrapped
+   * @param vote whether the member asks to become a voter
+   * @param generation the generation that the requesting node belongs to, if it has a cluster
+   * @param invited whether the member was invited to become a voter when the cluster was
+   * bootstrapped
    */
   record MembershipQuery(
       Kind kind,
@@ -69,7 +78,10 @@ public sealed interface MembershipMessage {
       boolean invited,
       Optional<Claim> claim)
       implements MembershipMessage {
-    /** One of a node that belongs to the cluster's first bootstrap, or to none. */
+    /**
+     * Creates a request from a node that has no cluster, or whose cluster was never
+     * re-bootstrapped.
+     */
     public MembershipQuery(Kind kind, Optional<UUID> clusterId, QuorumMember member, boolean vote) {
       this(
           kind, clusterId, member, vote, clusterId.map(Generation::first), false, Optional.empty());
@@ -86,17 +98,25 @@ public sealed interface MembershipMessage {
           Optional.empty());
     }
 
-    /** The same as a node of another bootstrap. */
+    /**
+     * Returns a copy of this request that claims to come from the given generation of the cluster.
+     */
     public MembershipQuery as(Generation other) {
       return new MembershipQuery(kind, clusterId, member, vote, Optional.of(other), invited, claim);
     }
 
-    /** The same, asking for a vote as well. */
+    /**
+     * Returns a copy of this request that also asks to become a voter. The argument says whether
+     * the node was invited to.
+     */
     public MembershipQuery withVote(boolean promised) {
       return new MembershipQuery(kind, clusterId, member, true, generation, promised, claim);
     }
 
-    /** The same, asking the leader to compare its log as well. */
+    /**
+     * Returns a copy of this request that also asks the leader to compare the given committed entry
+     * with its log.
+     */
     public MembershipQuery with(Claim own) {
       return new MembershipQuery(
           kind, clusterId, member, vote, generation, invited, Optional.of(own));
@@ -104,13 +124,12 @@ public sealed interface MembershipMessage {
   }
 
   /**
-   * The response to any request.
-   *
+   * A node's response to any membership request, which describes its own state.
    * @param clusterId empty if the node belongs to no cluster yet
-   * @param logEnd of its Raft log
-   * @param refusal why it did not do what it was asked, or why no new cluster may begin with it;
-   *     else empty
-   * @param standing how it stands in its cluster, if it has one
+   * @param logEnd the end of its Raft log
+   * @param refusal why it did not execute the request, or why it objects to bootstrapping a new
+   * cluster; otherwise empty
+   * @param standing its generation and status in its cluster, if it has one
    */
   record Response(
       Optional<UUID> clusterId,
@@ -128,13 +147,19 @@ public sealed interface MembershipMessage {
       listeners = List.copyOf(listeners);
     }
 
-    /** The same, as the response to a claim. */
+    /**
+     * Returns a copy of this response with the result of comparing the requester's committed entry
+     * with the leader's log.
+     */
     public Response with(Comparison result) {
       return new Response(
           clusterId, self, leads, logEnd, voters, listeners, refusal, standing, result);
     }
 
-    /** Whether the node takes part in its cluster. */
+    /**
+     * Returns whether the responding node has finished its startup checks and takes part in its
+     * cluster's quorum.
+     */
     public boolean isSettled() {
       return standing.filter(MembershipStatus::settled).isPresent();
     }
@@ -144,7 +169,7 @@ public sealed interface MembershipMessage {
       return standing.filter(MembershipStatus::restored).isPresent();
     }
 
-    /** Whether the node belongs to this bootstrap of its cluster. */
+    /** Returns whether the responding node belongs to the given generation of its cluster. */
     public boolean isOf(Generation generation) {
       return standing.filter(its -> its.generation().equals(generation)).isPresent();
     }

@@ -48,8 +48,9 @@ import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests between nodes, on the port that also carries Raft. Of Ratis's own services, only the one
- * between servers is open. So only this package can found groups and change members.
+ * Sends and serves the gRPC membership requests between nodes, on the port that also carries Raft.
+ * Of Ratis's own services only the server-to-server protocol is exposed, so no remote caller can
+ * use Ratis's admin service to create groups or change members.
  */
 public final class MembershipRpc implements Closeable {
   private static final String SERVICE = "io.barnabas.quorum.Lobby";
@@ -79,21 +80,30 @@ public final class MembershipRpc implements Closeable {
           .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Ask"))
           .build();
 
-  /** Asks a leader for the index up to which a reader must have applied entries. */
+  /**
+   * The gRPC method that requests from the leader the index up to which a reader must have applied
+   * entries.
+   */
   private static final MethodDescriptor<byte[], byte[]> READ_INDEX =
       MethodDescriptor.<byte[], byte[]>newBuilder(BYTES, BYTES)
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "ReadIndex"))
           .build();
 
-  /** Stays open until one of the two nodes ends it. The only message says that it is open. */
+  /**
+   * The gRPC method whose call stays open until one of the two nodes ends it, which reveals the end
+   * of a leader's process. Its only message confirms that the call is open.
+   */
   private static final MethodDescriptor<byte[], byte[]> WATCH =
       MethodDescriptor.<byte[], byte[]>newBuilder(BYTES, BYTES)
           .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
           .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Watch"))
           .build();
 
-  /** More than there are voters. A node that is refused waits for the leader's silence instead. */
+  /**
+   * The maximum number of open watch calls at a node, which is more than there are voters. A
+   * rejected node falls back on Raft's election timeout.
+   */
   private static final int MAX_WATCHERS = 64;
 
   private final Clock clock;
@@ -103,9 +113,8 @@ public final class MembershipRpc implements Closeable {
   private boolean closed;
 
   /**
-   * A node's handlers.
-   *
-   * @param requests may hold up its caller
+   * A node's handlers for incoming membership requests.
+   * @param requests executes a request and returns the response; may block
    * @param readIndexes gives the index up to which a reader must have applied entries
    */
   public record Responses(
@@ -123,9 +132,10 @@ public final class MembershipRpc implements Closeable {
   }
 
   /**
-   * Lets a server handle requests, and only these and Raft's between servers.
-   *
-   * @param gate open while Raft runs here; else its requests would be met by exceptions
+   * Returns the gRPC server setup that serves membership requests and Raft's server-to-server
+   * protocol, and rejects all other services.
+   * @param gate admits Raft's requests only while the group runs, because Ratis would otherwise
+   * throw on them
    */
   public static GrpcServices.Customizer service(
       Recipient self, Responses responses, RaftRequestAdmission gate) {
@@ -224,7 +234,10 @@ public final class MembershipRpc implements Closeable {
     }
   }
 
-  /** Asks a node. Fails with an {@link IOException} if it does not respond in time. */
+  /**
+   * Sends a membership request to the node at the given address. The future fails with an {@link
+   * IOException} if the node does not respond in time.
+   */
   public CompletableFuture<Response> ask(
       String host, int port, MembershipQuery query, long timeoutMs) {
     return ask(ASK, host, port, query, timeoutMs, MembershipMessage::response);
@@ -286,21 +299,24 @@ public final class MembershipRpc implements Closeable {
     return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
   }
 
-  /** A call that stays open. */
+  /**
+   * A gRPC call that stays open, so that the end of the other node's process is detected at once.
+   */
   public interface Watch {
-    /** Whether the other side has said that it is open, and none has ended it. */
+    /**
+     * Returns whether the other node has confirmed the watch call, and neither side has ended it.
+     */
     boolean isOpen();
 
-    /** Ends it; its end is not reported then. */
+    /** Cancels the watch call without notifying its end callback. */
     void cancel();
   }
 
-  /** Told of the end of a call that was to stay open, at most once, on a thread of gRPC's. */
+  /** The callback for the end of a watch call. It runs at most once, on a gRPC thread. */
   public interface WatchEnd {
     /**
-     * The call was ended by the other side, or came to nothing.
-     *
-     * @param wasOpen whether the other side had said that it is open
+     * Called when the other node has ended the watch call, or the call has failed.
+     * @param wasOpen whether the other node had confirmed the call before
      */
     void ended(boolean wasOpen);
   }
@@ -310,7 +326,7 @@ public final class MembershipRpc implements Closeable {
     try {
       call = channel(host, port).newCall(WATCH, CallOptions.DEFAULT);
     } catch (IOException e) {
-      // Closed: nothing is watched any more.
+      // This client is closed, so return a watch that never opens.
       return new OpenWatch(null, end);
     }
     OpenWatch watch = new OpenWatch(call, end);
@@ -388,7 +404,7 @@ public final class MembershipRpc implements Closeable {
     ReconnectingChannel channel =
         channels.computeIfAbsent(
             host + ":" + port, _ -> new ReconnectingChannel(clock, newChannel(host, port)));
-    // A node that was away for long is to be asked at once.
+    // Skip gRPC's reconnect backoff, so that a node that was down for long is contacted at once.
     channel.managed().resetConnectBackoff();
     return channel;
   }
@@ -412,7 +428,7 @@ public final class MembershipRpc implements Closeable {
     return builder.build();
   }
 
-  /** Open requests fail. */
+  /** Shuts down all gRPC channels to other nodes, which fails the pending requests. */
   @Override
   public synchronized void close() {
     closed = true;

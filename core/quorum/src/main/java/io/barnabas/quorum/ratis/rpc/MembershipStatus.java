@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * How a node that has a cluster stands in it. Nodes up to release 0.1 do not say.
- *
- * @param generation the bootstrap that its directory is from
- * @param settled whether it takes part; before, it asks the others whether there was a later
- *     bootstrap
+ * The status of a node within its cluster, as sent in membership responses. Releases up to 0.1 do
+ * not send it.
+ * @param generation the generation that the node's directory belongs to
+ * @param settled whether the node takes part in the quorum; before that, it is still checking
+ * whether there was a re-bootstrap
  * @param restored whether its directory is a copy from a backup that was not compared with the
- *     others yet, so that it does not vote
- * @param invited the nodes that are to have a vote as soon as they have joined
+ * other voters' yet, so that it does not vote
+ * @param invited the nodes that become voters as soon as they have joined
  */
 public record MembershipStatus(
     Generation generation, boolean settled, boolean restored, List<Integer> invited) {
@@ -25,7 +25,10 @@ public record MembershipStatus(
     return new MembershipStatus(known.generation(), settled, !settled && known.restored(), invited);
   }
 
-  /** That of a node which does not say. */
+  /**
+   * Returns the status that is assumed for a node of an old release that sends none: it takes part
+   * in the cluster's first generation.
+   */
   public static MembershipStatus usual(UUID clusterId) {
     return new MembershipStatus(Generation.first(clusterId), true, false, List.of());
   }

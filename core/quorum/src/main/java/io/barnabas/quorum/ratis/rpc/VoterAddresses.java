@@ -13,17 +13,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Where the voters are now. The Raft log keeps the address that a voter had when it got its vote,
- * and cannot change without a majority, which voters at new addresses could never form. So each
- * node learns the addresses from the voters themselves, at each start. Thread-safe.
+ * Tracks the voters' current addresses. The Raft log keeps the address that a voter had when it was
+ * added, and cannot change without a majority, which voters at new addresses could never form. So
+ * each node learns the addresses from the voters themselves, after each startup. Thread-safe.
  */
 public final class VoterAddresses {
   private final RatisOptions options;
 
-  /** By node id: the addresses that count instead of those in the log. */
+  /** The verified addresses that override those in the Raft log, by node id. */
   private final Map<Integer, QuorumMember> confirmed = new ConcurrentHashMap<>();
 
-  /** By node id: the addresses that count once the voter has left its present one. */
+  /**
+   * Newly reported addresses, by node id. Each takes effect once the voter no longer responds at
+   * its current address.
+   */
   private final Map<Integer, QuorumMember> reported = new ConcurrentHashMap<>();
 
   private final Set<Integer> checking = ConcurrentHashMap.newKeySet();
@@ -32,7 +35,10 @@ public final class VoterAddresses {
     this.options = options;
   }
 
-  /** The same voter at its present address. */
+  /**
+   * Returns the given voter with its current address, which may differ from the one in the Raft
+   * log.
+   */
   public QuorumMember of(QuorumMember logged) {
     QuorumMember now = confirmed.get(logged.nodeId());
     return now != null && PeerNames.same(now, logged) ? now : logged;
@@ -42,14 +48,20 @@ public final class VoterAddresses {
     return logged.stream().map(this::of).toList();
   }
 
-  /** Takes the address that a node gives as its own in a request. */
+  /**
+   * Records the address that a voter gives as its own in a request, as a candidate for its new
+   * address.
+   */
   public void heardFrom(QuorumMember sender, List<QuorumMember> voters) {
     if (PeerNames.isIn(voters, sender) || confirmed.containsKey(sender.nodeId())) {
       reported.put(sender.nodeId(), sender);
     }
   }
 
-  /** Takes the addresses in the response of a controller. */
+  /**
+   * Records the addresses of the sender and of other voters from a controller's response. The
+   * sender's address is trusted at once if the settings name it.
+   */
   void heard(Response response) {
     QuorumMember sender = response.self();
     boolean asInSettings =
@@ -68,9 +80,9 @@ public final class VoterAddresses {
   }
 
   /**
-   * Confirms the new addresses of voters that do not respond at their present ones. A copy of a
-   * running voter's disk must not take its place: the two could vote differently.
-   *
+   * Switches each voter that has reported a new address to that address, if it no longer responds
+   * at its current one. A copy of a running voter's disk must not replace the original, because the
+   * two could vote differently.
    * @param greet sends a greeting to a member's address
    */
   public void check(

@@ -21,21 +21,21 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Which cluster a directory belongs to, on disk before Ratis hears of it: Ratis itself keeps the
- * members that a group begins with only in memory until the group has a leader. Each step from one
- * bootstrap to a later one is one replacement of this file, so that a crash leaves one of the two.
- *
- * @param self whose directory it is
- * @param voters those that the group began with, or had when this node joined
- * @param begun whether Ratis has made its own directory
- * @param generation the bootstrap that the directory takes part in
- * @param place where Ratis's directory is: each time that the node begins with a new one, it is in
- *     another folder; 0 is none
- * @param invited the nodes that are to have a vote as soon as they have joined, this one perhaps
- *     among them
- * @param restored whether the other voters may have newer files: these are a copy from a backup, or
- *     were re-bootstrapped while the others went on; a later bootstrap, or joining it, begins
- *     without that
+ * The file {@code cluster.properties}, which records the cluster that a metadata directory belongs
+ * to. It is written before Ratis starts, because Ratis keeps a group's initial members only in
+ * memory until the group has a leader. Each switch to a later generation is one atomic replacement
+ * of this file, so a crash leaves either generation intact.
+ * @param self the member that owns the directory
+ * @param voters the voters that the group started with, or had when this node joined
+ * @param begun whether Ratis has created its own directory
+ * @param generation the generation that the directory belongs to
+ * @param place the number of the subfolder with Ratis's directory, which rises whenever the node
+ * starts over with new files; 0 means no subfolder
+ * @param invited the nodes that become voters as soon as they have joined, perhaps including this
+ * one
+ * @param restored whether the other voters may have newer files, because these are a copy from a
+ * backup or were re-bootstrapped while the other voters kept running. Starting or joining a later
+ * generation clears it
  */
 public record ClusterFile(
     UUID clusterId,
@@ -74,7 +74,10 @@ public record ClusterFile(
     return Files.exists(directory.resolve(NAME));
   }
 
-  /** Nothing if the directory belongs to no cluster. */
+  /**
+   * Reads and verifies the cluster file in a metadata directory. Returns empty if the directory
+   * belongs to no cluster.
+   */
   public static Optional<ClusterFile> read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
@@ -139,12 +142,18 @@ public record ClusterFile(
     return new ClusterFile(clusterId, self, voters, true, generation, place, invited, restored);
   }
 
-  /** The same, as a copy from a backup or as the node's newest files. */
+  /**
+   * Returns a copy in which the mark that the directory was restored from a backup is set or
+   * cleared.
+   */
   public ClusterFile asRestored(boolean isCopy) {
     return new ClusterFile(clusterId, self, voters, begun, generation, place, invited, isCopy);
   }
 
-  /** Once nodes have their votes, they are not given one again after it was taken away. */
+  /**
+   * Returns a copy without the given nodes among those invited to vote. Used once they are voters,
+   * so that they are not promoted again after a removal.
+   */
   public ClusterFile withoutInvited(List<Integer> nodes) {
     return new ClusterFile(
         clusterId,
@@ -157,7 +166,7 @@ public record ClusterFile(
         restored);
   }
 
-  /** The same, with one more node that is to have a vote. */
+  /** Returns a copy in which the given node is also invited to become a voter. */
   public ClusterFile inviting(int node) {
     return new ClusterFile(
         clusterId,
@@ -170,13 +179,19 @@ public record ClusterFile(
         restored);
   }
 
-  /** The same node as a new member of a bootstrap, which has nothing of it yet. */
+  /**
+   * Returns the cluster file with which this node joins the given generation as a new member, with
+   * a new and empty folder for Ratis.
+   */
   public ClusterFile joining(
       Generation joined, List<QuorumMember> itsVoters, List<Integer> itsInvited) {
     return new ClusterFile(clusterId, self, itsVoters, false, joined, place + 1, itsInvited, false);
   }
 
-  /** The same node, perhaps at a new address, as the only voter of a later bootstrap. */
+  /**
+   * Returns the cluster file with which this node re-bootstraps the cluster as the only voter of a
+   * later generation, perhaps at a new address.
+   */
   public ClusterFile bootstrapping(Generation later, QuorumMember voter, List<Integer> itsInvited) {
     return new ClusterFile(
         clusterId, voter, List.of(voter), true, later, place + 1, itsInvited, false);
@@ -214,12 +229,18 @@ public record ClusterFile(
         .collect(Collectors.joining());
   }
 
-  /** Where Ratis looks for the directory of its group. */
+  /**
+   * Returns the folder within the metadata directory in which Ratis keeps the directory of its Raft
+   * group.
+   */
   public Path storage(Path directory) {
     return place == 0 ? directory : directory.resolve(folder(place));
   }
 
-  /** The same, made if it is not there. */
+  /**
+   * Returns the folder in which Ratis keeps the directory of its Raft group, and creates it if it
+   * does not exist.
+   */
   public Path makeStorage(Path directory) throws IOException {
     return Files.createDirectories(storage(directory));
   }
@@ -232,14 +253,14 @@ public record ClusterFile(
     return storage(directory).resolve(generation.group().toString());
   }
 
-  /** Whether Ratis's log and vote are there. */
+  /** Returns whether Ratis's folder with the log and the vote exists for this generation. */
   public boolean hasState(Path directory) {
     return Files.isDirectory(raftDirectory(directory).resolve("current"));
   }
 
   /**
-   * Moves what the node had of earlier bootstraps to a folder of its own. A release that does not
-   * know of bootstraps would go on with it.
+   * Moves the Raft files that this node no longer uses, such as those of earlier generations, to
+   * the set-aside folder. An old release without generations would otherwise start from them.
    */
   public void setEarlierAside(Path directory) throws IOException {
     if (place == 0) {
@@ -260,7 +281,10 @@ public record ClusterFile(
         || name.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
   }
 
-  /** Moves a folder to where nothing is read any more; nothing happens if it is not there. */
+  /**
+   * Durably moves a file or folder into the metadata directory's set-aside folder, where it is
+   * never read. Does nothing if it does not exist.
+   */
   public static void setAside(Path folder, Path directory) throws IOException {
     if (!Files.exists(folder)) {
       return;
@@ -278,8 +302,8 @@ public record ClusterFile(
   }
 
   /**
-   * Puts a snapshot directory back that Ratis was about to replace when it was stopped: between its
-   * two renames there is none.
+   * Restores Ratis's snapshot directory if a crash interrupted its replacement. Ratis replaces it
+   * with two renames, and between them the directory does not exist.
    */
   public void repair(Path directory) throws IOException {
     Path raft = raftDirectory(directory);
@@ -316,7 +340,10 @@ public record ClusterFile(
     SnapshotFiles.fsyncDirectory(log);
   }
 
-  /** After a failed fsync, a second one would succeed without writing the pages of the first. */
+  /**
+   * Overwrites a file with its own content and fsyncs it. After a failed fsync, a second fsync
+   * alone would succeed without writing the affected pages.
+   */
   private static void rewrite(Path file) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -327,7 +354,10 @@ public record ClusterFile(
     }
   }
 
-  /** Notes that a directory is a copy from a backup. Does nothing if it belongs to no cluster. */
+  /**
+   * Marks a metadata directory as a copy from a backup in its cluster file. Does nothing if it
+   * belongs to no cluster.
+   */
   public static void declareRestored(Path directory) throws IOException {
     Optional<ClusterFile> known = read(directory);
     if (known.isPresent()) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.UUID;
 
-/** A cluster's id as people know it: the 22 characters that Kafka's tools show. */
+/** Formats a cluster id as the 22 Base64 characters that Kafka's tools show. */
 public final class ClusterIds {
   private ClusterIds() {}
 

@@ -10,11 +10,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * A Raft entry that a member knows to be committed. Every later leader has it, unless a voter has
- * lost what it promised.
- *
+ * Identifies a Raft entry that a member knows to be committed. Every later leader has it, unless a
+ * voter has lost durable data.
  * @param checksum the CRC-32C of its content; empty if only a snapshot has the entry. A voter that
- *     has forgotten its vote can repeat a term, so the term and the index do not identify an entry
+ * has lost its vote can repeat a term, so the term and the index alone do not identify an entry
  */
 public record CommittedEntry(long term, long index, OptionalInt checksum) {
   public static CommittedEntry of(LogEntryProto entry) {
@@ -24,12 +23,18 @@ public record CommittedEntry(long term, long index, OptionalInt checksum) {
         entry.getTerm(), entry.getIndex(), OptionalInt.of((int) checksum.getValue()));
   }
 
-  /** The last entry of a snapshot. */
+  /**
+   * Identifies the last entry of a snapshot by its term and index. It has no checksum, because its
+   * content is no longer available.
+   */
   public static CommittedEntry of(TermIndex last) {
     return new CommittedEntry(last.getTerm(), last.getIndex(), OptionalInt.empty());
   }
 
-  /** The last one of a running group, leaving out the entries that only hold a commit index. */
+  /**
+   * Returns the last committed entry of a running Raft group, skipping entries that only hold a
+   * commit index. Falls back on the snapshot's last entry, and returns empty if there is neither.
+   */
   public static Optional<CommittedEntry> lastIn(RaftServer.Division division)
       throws RaftLogIOException {
     RaftLog log = division.getRaftLog();
@@ -46,7 +51,10 @@ public record CommittedEntry(long term, long index, OptionalInt checksum) {
         .map(snapshot -> of(snapshot.getTermIndex()));
   }
 
-  /** Whether a log ends before this entry, or has another in its place. False if that is purged. */
+  /**
+   * Returns whether the log ends before this entry or has a different entry at its index. Returns
+   * false if that index has been purged.
+   */
   public boolean isMissingFrom(RaftLog log) throws RaftLogIOException {
     if (index >= log.getNextIndex()) {
       return true;

@@ -20,19 +20,25 @@ public final class DiskReserve {
   private static final String NAME = "reserve";
   private static final int MAX_BYTES = 8 << 20;
 
-  /** On a small disk only one part in so many is reserved. */
+  /** The reserved space is at most the disk's size divided by this number. */
   private static final long PART_OF_DISK = 128;
 
-  /** The space is reserved while this many times as much is free. */
+  /** The reserve file is only written if at least this many times its size is free. */
   private static final int AMPLE_FACTOR = 4;
 
-  /** Without the reserve, the quorum continues once this part of its size can be written. */
+  /**
+   * If the reserve is already released, the quorum resumes once a test write of the reserve's size
+   * divided by this number succeeds.
+   */
   private static final int PART_TO_CONTINUE = 8;
 
   private static final int CHUNK_BYTES = 64 << 10;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Also the delay after a start, which has more urgent writes. */
+  /**
+   * The interval between attempts to write the reserve file. It is also the delay after startup,
+   * which has more urgent writes.
+   */
   private static final long REPLENISH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final World world;
@@ -80,8 +86,8 @@ public final class DiskReserve {
   }
 
   /**
-   * Reserves the space if that is due. Another thread writes the file, because the caller has to
-   * notice a disk that hangs.
+   * Starts writing the reserve file if it is not known to be complete and an attempt is due. A
+   * separate thread writes it, because the calling supervisor must stay able to detect a hung disk.
    */
   public void replenish() {
     long nowNanos = world.clock().nanoTime();
@@ -116,7 +122,10 @@ public final class DiskReserve {
     return Math.min(MAX_BYTES, disk.totalBytes(directory) / PART_OF_DISK);
   }
 
-  /** Returns false, and leaves no file, if the disk is too full. */
+  /**
+   * Extends the reserve file to the given size with incompressible data, and fsyncs it. Returns
+   * false, and deletes the file, if the disk is too full.
+   */
   private boolean write(long bytes) throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     long noise = 1;

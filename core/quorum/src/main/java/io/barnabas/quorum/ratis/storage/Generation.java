@@ -3,15 +3,18 @@ package io.barnabas.quorum.ratis.storage;
 import java.util.UUID;
 
 /**
- * Which bootstrap of a cluster a group of Raft's comes from. A cluster is re-bootstrapped when most
- * of its voters are lost, or have only older copies of their disks. Of two bootstraps the later one
- * counts: nodes of the earlier one set their files aside and join as new members.
- *
- * @param number 0 at the cluster's beginning, and one more each time
- * @param group the id of Raft's group, so that the members of two bootstraps never talk
+ * Identifies one bootstrap of a cluster. A cluster is re-bootstrapped when most of its voters are
+ * lost, or have only older copies of their disks. The later generation wins: nodes of an earlier
+ * one set their files aside and join as new members.
+ * @param number 0 for the original bootstrap, and one more for each re-bootstrap
+ * @param group the id of the Raft group, which keeps members of different generations from
+ * communicating
  */
 public record Generation(int number, UUID group) {
-  /** The cluster's beginning, the only one that releases up to 0.1 know. */
+  /**
+   * Returns the generation of a cluster that was never re-bootstrapped. Releases up to 0.1 support
+   * only this one.
+   */
   public static Generation first(UUID clusterId) {
     return new Generation(0, clusterId);
   }
@@ -20,7 +23,10 @@ public record Generation(int number, UUID group) {
     return number > other.number;
   }
 
-  /** Whether the cluster was re-bootstrapped twice, on two nodes unaware of each other. */
+  /**
+   * Returns whether two generations have the same number but different Raft groups, because two
+   * nodes re-bootstrapped the cluster independently.
+   */
   public boolean contradicts(Generation other) {
     return number == other.number && !group.equals(other.group);
   }

@@ -7,14 +7,11 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last entry of a voter's Raft log. A voter gives its vote only to one whose log ends no
- * earlier than its own, in this order.
- *
- * @param term in which it was written
- * @param index its number
+ * The term and index of the last entry in a Raft log, ordered by term and then index. A voter only
+ * votes for a candidate whose log ends no earlier than its own.
  */
 public record LogEnd(long term, long index) implements Comparable<LogEnd> {
-  /** Of an empty log, or of one that is not open. */
+  /** The log end of an empty Raft log, or of one that is not open. It sorts before all others. */
   public static final LogEnd NONE = new LogEnd(-1, -1);
 
   private static final Comparator<LogEnd> ORDER =

@@ -25,8 +25,9 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots as files: format, our index, CRC-32C of what follows, all state. Ratis names them by
- * its own term and index, and sends them with an MD5 sum from a file beside each.
+ * Stores the snapshots of the Raft quorum. A file holds a format number, the quorum's own entry
+ * index, a CRC-32C of the state, and the state. Ratis names the files by its own term and index,
+ * and sends each with an MD5 sum that is kept in a file beside it.
  */
 public final class SnapshotFiles extends SimpleStateMachineStorage {
   private static final int FORMAT = 1;
@@ -58,14 +59,18 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     raftStorage = storage;
     removeWrongSums(storage.getStorageDir().getStateMachineDir().toPath());
     super.init(storage);
-    // Ratis (3.3.0) prefers an older one that has a sum, even if the entries after it are purged.
+    // Ratis (3.3.0) prefers an older snapshot that has an MD5 file, even if the entries after it
+    // are purged. So select the newest explicitly.
     newestFirst(storage.getStorageDir().getStateMachineDir().toPath()).stream()
         .findFirst()
         .map(file -> new SingleFileSnapshotInfo(new FileInfo(file, null), lastIn(file)))
         .ifPresent(this::updateLatestSnapshot);
   }
 
-  /** The snapshots in a directory, with or without a sum. */
+  /**
+   * Lists the snapshot files in a directory, the newest first, whether or not they have an MD5
+   * file.
+   */
   public static List<Path> newestFirst(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
@@ -78,20 +83,24 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     }
   }
 
-  /** If not, the sum was never written, or one of the two files is damaged. */
+  /**
+   * Returns whether the snapshot has an MD5 file that matches it. If not, that file was never
+   * written, or one of the two is corrupt.
+   */
   public static boolean hasRightSum(Path snapshot) throws IOException {
     Path sum = MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath();
     return Files.exists(sum) && isRight(sum);
   }
 
-  /** The last entry that a snapshot has, by its name. */
+  /** Returns the Raft term and index of a snapshot's last entry, parsed from its file name. */
   public static TermIndex lastIn(Path snapshot) {
     return getTermIndexFromSnapshotFile(snapshot.toFile());
   }
 
   /**
-   * A full disk leaves the file of a snapshot's sum empty. With an unreadable sum Ratis finds no
-   * snapshot at all, and with a wrong one no member takes it. It can send one without a sum.
+   * Deletes the MD5 files that do not match their snapshots, such as those left empty by a full
+   * disk. With an unreadable MD5 file Ratis finds no snapshot at all, and with a wrong one no
+   * member accepts the snapshot. Ratis can send a snapshot that has none.
    */
   private static void removeWrongSums(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
@@ -114,9 +123,9 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   }
 
   /**
-   * Makes sure that the file of the members is durable, and has this entry or a later one. A
-   * snapshot lets the log drop the entry, and Ratis only logs it if it cannot write the file. The
-   * node would then start with the voters of the cluster's bootstrap.
+   * Ensures that Ratis's file of members is durable and has this configuration entry or a later
+   * one. A snapshot lets the log drop the entry, and Ratis merely logs a failure to write that
+   * file. The node would then restart with the cluster's initial voters.
    */
   public void keepMembers(LogEntryProto configuration) throws IOException {
     Path file = storage().getStorageDir().getCurrentDir().toPath().resolve("raft-meta.conf");
@@ -133,7 +142,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
       LogEntryProto entry = LogEntryProto.parseFrom(stored);
       return entry.hasConfigurationEntry() && entry.getIndex() >= index;
     } catch (InvalidProtocolBufferException e) {
-      // Only its beginning had space.
+      // The file is truncated, as after a full disk.
       return false;
     }
   }
@@ -161,7 +170,9 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     return file;
   }
 
-  /** Writes and fsyncs a snapshot under Ratis's name for it. */
+  /**
+   * Durably writes a snapshot to the given file, with an MD5 file beside it. Returns the MD5 sum.
+   */
   public static MD5Hash write(Path file, Content content) throws IOException {
     Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
@@ -220,8 +231,8 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   }
 
   /**
-   * Ratis puts a received snapshot in place, and drops the entries that are in it, without fsyncing
-   * it to disk first.
+   * Fsyncs a snapshot that was received from the leader and is still in Ratis's temporary folder.
+   * Ratis would install it and drop the entries that it covers without any fsync.
    */
   public void fsyncReceived() throws IOException {
     Path received = storage().getStorageDir().getTmpDir().toPath();

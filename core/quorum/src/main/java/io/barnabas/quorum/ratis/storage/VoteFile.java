@@ -20,10 +20,10 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
 /**
- * Writes a node's term and vote, in Ratis's format and in its stead. Ratis (3.3.0) renames the new
- * file over the old one even if it could not write it. So a new term on a full disk would leave an
- * empty file, with which the node never starts again. Ratis also does not fsync the new name, so a
- * power cut could take a vote back. Thread-safe.
+ * Stores a node's Raft term and vote in Ratis's format, replacing Ratis's own implementation. Ratis
+ * (3.3.0) renames the new file over the old one even if it could not write it, so a new term on a
+ * full disk would leave an empty file with which the node never starts again. Ratis also does not
+ * fsync the new name, so a power failure could undo a vote. Thread-safe.
  */
 public final class VoteFile implements RaftStorageMetadataFile {
   /** The file's name in the folder {@code current} of a group. */
@@ -35,7 +35,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
   private final Consumer<IOException> failed;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Written under the lock. */
+  /** The term and vote that are durably stored. Written under the lock. */
   private volatile RaftStorageMetadata stored;
 
   private VoteFile(
@@ -52,9 +52,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
   }
 
   /**
-   * Makes a group that has just begun store its votes through this class.
-   *
-   * @param tookNanos hears how long each write has taken
+   * Makes a newly started Raft group store its term and vote through this class.
+   * @param tookNanos receives the duration of each write
    */
   public static void install(RaftServer.Division division, Clock clock, LongConsumer tookNanos)
       throws IOException {
@@ -100,7 +99,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
         stored = newer;
       }
     } catch (IOException e) {
-      // Ratis has the new term in memory already, and would go on in it without another try.
+      // Ratis already has the new term in memory and would continue in it without retrying, so the
+      // failure is reported to the state machine.
       failed.accept(e);
       throw e;
     } finally {
@@ -109,10 +109,9 @@ public final class VoteFile implements RaftStorageMetadataFile {
   }
 
   /**
-   * Refuses a file that has lost the node's vote.
-   *
+   * Throws if the file with the term and vote is missing, corrupt, or older than the Raft log.
    * @param text the file's content; empty if it is missing
-   * @param logTerm the term of the log's last entry, which the node has been in
+   * @param logTerm the term of the log's last entry; the stored term must not be lower
    */
   public static void check(Path file, String text, long logTerm) throws IOException {
     Properties properties = new Properties();
@@ -133,7 +132,10 @@ public final class VoteFile implements RaftStorageMetadataFile {
     SnapshotFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Ratis's storage with another file of votes. */
+  /**
+   * Wraps Ratis's storage so that the term and vote go through a {@link VoteFile}, and delegates
+   * everything else.
+   */
   private record Storage(RaftStorage own, VoteFile votes) implements RaftStorage {
     @Override
     public RaftStorageMetadataFile getMetadataFile() {

@@ -22,13 +22,16 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /**
- * Ratis's transport over gRPC, which also tells a {@link LeadershipCheck} the followers' responses.
- * It makes up for a {@link LostResponse}. Ratis makes it by its class's name.
+ * Extends Ratis's gRPC transport to pass the followers' responses to a {@link LeadershipCheck}, and
+ * to resend an entry after a {@link LostResponse}. Ratis instantiates this class by its name.
  */
 public final class CheckedTransport implements RpcType {
   private static final String CHECK = LeadershipCheck.class.getName();
 
-  /** Has servers with these parameters tell a check. */
+  /**
+   * Stores the leadership check in a Ratis server's parameters, so that its transport passes the
+   * followers' responses to that check.
+   */
   public static void tell(Parameters parameters, LeadershipCheck check) {
     parameters.put(CHECK, check, LeadershipCheck.class);
   }
@@ -53,7 +56,10 @@ public final class CheckedTransport implements RpcType {
       this.check = check;
     }
 
-    /** Ratis's own context for the connections that it opens would resume TLS sessions. */
+    /**
+     * Builds Ratis's gRPC services with a client TLS context that never resumes sessions. Ratis's
+     * own context would resume them, which skips the certificate check.
+     */
     @Override
     public GrpcServices newRaftServerRpc(RaftServer server) {
       GrpcTlsConfig tls = GrpcConfigKeys.TLS.conf(parameters);
@@ -81,7 +87,10 @@ public final class CheckedTransport implements RpcType {
     }
   }
 
-  /** The leader, as the sender to one follower sees it. */
+  /**
+   * Wraps the leader's state for the sender to one follower, to intercept that follower's responses
+   * and the entries sent to it.
+   */
   private record CheckedLeader(LeaderState leader, LeadershipCheck check, LostResponse lost)
       implements LeaderState {
     @Override
@@ -102,7 +111,10 @@ public final class CheckedTransport implements RpcType {
       return leader.newAppendEntriesRequestProto(follower, lost.toSend(entries), previous, callId);
     }
 
-    /** The sender's thread calls this in each of its rounds. */
+    /**
+     * Runs Ratis's health check of the follower, and resends the last entry if its response was
+     * lost. The sender's thread calls this in each iteration.
+     */
     @Override
     public void checkHealth(FollowerInfo follower) {
       leader.checkHealth(follower);

@@ -20,22 +20,25 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Asks the voters whether this node still leads: a majority must respond to heartbeats that were
- * sent after the request. Ratis (3.3.0) asks them only once for each committed index. So a leader
- * that was frozen and replaced would confirm an old state. Safe for use by any thread.
+ * Confirms that this node is still the quorum's leader: a majority must respond to heartbeats that
+ * were sent after the check began. Ratis (3.3.0) does this only once for each committed index, so a
+ * leader that was frozen and replaced would serve a stale read. Thread-safe.
  */
 public final class LeadershipCheck {
-  /** More requests than this are not open at once. */
+  /** The maximum number of leadership checks in progress. Further ones fail at once. */
   private static final int MAX_OPEN = 1_000;
 
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
-  /** One request to all voters. */
+  /** One pending leadership check, with the followers that have confirmed it so far. */
   private static final class MembershipQuery {
     private final RaftServer.Division division;
     private final CompletableFuture<Void> confirmed = new CompletableFuture<>();
 
-    /** The first heartbeat to each follower that counts. */
+    /**
+     * For each follower, the call id of the first heartbeat sent after this check began. Only
+     * responses from that id on count.
+     */
     private final Map<RaftPeerId, Long> firstCallIds = new HashMap<>();
 
     private final Set<RaftPeerId> followers = new HashSet<>();
@@ -72,20 +75,23 @@ public final class LeadershipCheck {
     this.clock = clock;
   }
 
-  /** Ratis sends to a follower through this sender from now on. */
+  /**
+   * Registers the sender through which Ratis now replicates to a follower, replacing any previous
+   * sender for it.
+   */
   synchronized void sendsThrough(LogAppender sender) {
-    // Each keeps the server of its leadership, with the log that is in memory.
+    // Drop stopped senders, because each keeps its former server and that server's in-memory log
+    // alive.
     senders.values().removeIf(former -> !former.isRunning());
     senders.put(sender.getFollowerId(), sender);
     open.forEach(query -> query.firstCallIds.put(sender.getFollowerId(), sender.getCallId()));
   }
 
   /**
-   * Asks all voters.
-   *
-   * @param division leads, as far as it knows
-   * @return completes once a majority follows this node; fails with an {@link IOException} if that
-   *     is not known in time
+   * Sends heartbeats to all voters to confirm that this node still leads.
+   * @param division the Raft group in which this node is the leader, according to its own state
+   * @return completes once a majority has responded; fails with an {@link IOException} if that
+   * takes more than two seconds
    */
   public CompletableFuture<Void> ask(RaftServer.Division division) {
     MembershipQuery query = new MembershipQuery(division);
@@ -106,7 +112,7 @@ public final class LeadershipCheck {
     return query.confirmed.whenComplete((none, failure) -> timer.cancel());
   }
 
-  @SuppressWarnings("ReferenceEquality") // A former sender of the same follower does not count.
+  @SuppressWarnings("ReferenceEquality") // Senders are compared by identity, because a former sender to the same follower does not count.
   void responded(LogAppender sender, AppendEntriesReplyProto response) {
     synchronized (this) {
       RaftPeerId follower = sender.getFollowerId();
@@ -124,7 +130,8 @@ public final class LeadershipCheck {
         if (sender.getCallIdComparator().compare(callId, first) >= 0) {
           query.followers.add(follower);
         } else {
-          // Ratis forgets a heartbeat that is asked for while it sends another one.
+          // Trigger again, because Ratis drops a heartbeat that is requested while it sends another
+          // one.
           sender.triggerHeartbeat();
         }
       }

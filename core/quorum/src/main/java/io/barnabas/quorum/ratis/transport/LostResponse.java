@@ -12,18 +12,20 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the leader send its last entry again if one follower's response to it was lost. After a
- * broken connection, Ratis (3.3.0) takes the entry for sent, and a response to a heartbeat confirms
- * no entry. If the majority needs that follower, the entry is not committed before the next one
- * comes. After the first entry of a term, no next one can come.
- *
+ * Makes the leader resend its last entry if one follower's response to it was lost. After a broken
+ * connection, Ratis (3.3.0) treats the entry as sent, and a response to a heartbeat confirms no
+ * entry. If the majority needs that follower, the entry is not committed until the next entry is
+ * sent. If it is the first entry of a term, no next entry can be proposed.
  * <p>The follower confirms the repeated entry only after its first copy is fsynced: see {@link
  * UnflushedEntries}.
  */
 final class LostResponse {
   private final RaftLog log;
 
-  /** The sender, if its latest response was to a heartbeat and it expected no other response. */
+  /**
+   * The sender to the follower if its latest response was to a heartbeat and no other response was
+   * outstanding, and otherwise null.
+   */
   private final AtomicReference<@Nullable LogAppenderBase> idle = new AtomicReference<>();
 
   /** The index of the latest repeated entry. For the sender's thread. */
@@ -33,14 +35,20 @@ final class LostResponse {
     this.log = log;
   }
 
-  /** The follower has responded. For any thread. */
+  /**
+   * Records whether the follower's response shows it to be idle: it acknowledges a heartbeat while
+   * no request with entries is outstanding. Any thread may call this.
+   */
   void responded(LogAppender sender, AppendEntriesReplyProto response) {
     LogAppenderBase base = (LogAppenderBase) sender;
     boolean follows = response.getIsHearbeat() && response.getServerReply().getSuccess();
     idle.set(follows && !base.hasPendingDataRequests() ? base : null);
   }
 
-  /** For the sender's thread, between two requests. */
+  /**
+   * Rewinds the sender to the log's last entry if that is uncommitted and the idle follower has not
+   * confirmed it. The sender's thread calls this between two requests.
+   */
   void sendAgainIfLost() {
     LogAppenderBase sender = idle.getAndSet(null);
     if (sender == null || sender.hasPendingDataRequests()) {
@@ -55,8 +63,9 @@ final class LostResponse {
   }
 
   /**
-   * Returns the entries to send. A repeated entry goes alone. A follower of the first release would
-   * confirm later entries without writing them. For the sender's thread.
+   * Returns the entries to send in the next request. A resent entry is sent alone, because a
+   * follower of the first release would confirm later entries without writing them. Only the
+   * sender's thread calls this.
    */
   List<LogEntryProto> toSend(List<LogEntryProto> due) {
     return due.size() > 1 && due.getFirst().getIndex() == repeatedIndex ? due.subList(0, 1) : due;

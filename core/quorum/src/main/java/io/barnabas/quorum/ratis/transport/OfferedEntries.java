@@ -3,12 +3,15 @@ package io.barnabas.quorum.ratis.transport;
 import io.barnabas.world.Clock;
 
 /**
- * Notices that a leader sends entries which do not come to this node's disk. Ratis (3.3.0) refuses
- * all entries after one that it could not append, until it starts again. Safe for use by any
- * thread.
+ * Detects that a leader keeps sending entries that never reach this node's disk. After an entry
+ * that it could not append, Ratis (3.3.0) refuses all further entries until it is restarted.
+ * Thread-safe.
  */
 public final class OfferedEntries {
-  /** A leader whose entries are refused sends them again before this. */
+  /**
+   * A longer gap than this between incoming entries restarts the measurement. A leader whose
+   * entries are refused resends them sooner.
+   */
   private static final long PAUSE_NANOS = 5_000_000_000L;
 
   private final Clock clock;
@@ -36,16 +39,18 @@ public final class OfferedEntries {
     lastNanos = nowNanos;
   }
 
-  /** When entries came last; before the first ones, when this node started. */
+  /**
+   * Returns the time at which entries last arrived from a leader, or this node's start time if none
+   * have.
+   */
   synchronized long lastNanos() {
     return lastNanos;
   }
 
   /**
-   * To be called in each round.
-   *
+   * Returns for how long entries have kept arriving from the leader without any being flushed, or 0
+   * if none are waiting. The supervisor calls this in each round.
    * @param flushed the index of the last entry that is on the disk
-   * @return for how long entries have kept coming while none was flushed
    */
   public synchronized long refusedNanos(long flushed) {
     if (flushed != flushedIndex) {

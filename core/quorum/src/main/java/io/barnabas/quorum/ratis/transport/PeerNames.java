@@ -9,7 +9,10 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Members as Ratis knows them: a peer's id is {@code <node id>-<directory id>}. */
+/**
+ * Converts between quorum members and Ratis's peers. A peer's id is {@code <node id>-<directory
+ * id>}.
+ */
 public final class PeerNames {
   private PeerNames() {}
 

@@ -24,7 +24,7 @@ public final class PortTraffic extends ServerStreamTracer {
     responseBytes = counters.count("quorum-answer-bytes");
   }
 
-  /** The same services, whose messages are counted. */
+  /** Extends a gRPC server's setup so that the messages and bytes of all its calls are counted. */
   public GrpcServices.Customizer counting(GrpcServices.Customizer services) {
     Factory forAllCalls =
         new Factory() {

@@ -18,14 +18,17 @@ import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has Ratis send through a {@link ReconnectingChannel}, and over {@link RatisStreams} where they
- * apply. Ratis (3.3.0) lets no other code make its channels, so each new client gets other ones
- * before its first call.
+ * Makes Ratis send through a {@link ReconnectingChannel}, and over {@link RatisStreams} where they
+ * apply. Ratis (3.3.0) has no hook for creating its channels, so each new client's channels are
+ * replaced by reflection before its first call.
  */
 public final class RaftChannels {
   private RaftChannels() {}
 
-  /** For a server that has not started. */
+  /**
+   * Hooks into a Ratis server so that the gRPC channels of each client that it creates are
+   * replaced. Must be called before the server starts.
+   */
   @SuppressWarnings("unchecked") // The class of the clients is not public.
   public static void install(Clock clock, RaftServer server, Optional<RatisStreams> streams) {
     PeerProxyMap<?> clients = ((GrpcServicesImpl) server.getServerRpc()).getProxies();

@@ -14,30 +14,36 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /**
- * Lets requests of other servers through to Ratis while its group runs. A close waits for the
- * requests that are being taken, so that none meets a group that is about to stop. It does not wait
- * for a group that hangs.
+ * A gate that lets other servers' Raft requests through to Ratis only while its group runs. Closing
+ * the gate waits for the requests that Ratis is processing, so that none reaches a group that is
+ * stopping. That wait is limited, in case the group hangs.
  */
 public final class RaftRequestAdmission {
   private static final long PATIENCE_NANOS = 2_000_000_000L;
   private static final long LOOK_AGAIN_NANOS = 1_000_000L;
 
-  /** Leaves most of a hand-over's second for the election. */
+  /**
+   * The longest time that a leadership transfer's election waits for the leader's final commit
+   * entry. It leaves most of the transfer's one second for the election.
+   */
   private static final long COMMIT_ENTRY_NANOS = 300_000_000L;
 
-  /** No commit is expected of older entries: the leader's disk may hang. */
+  /**
+   * If the last entries arrived longer ago than this, a leadership transfer does not wait for their
+   * commit, because the leader's disk may hang.
+   */
   private static final long STALLED_NANOS = 1_000_000_000L;
 
-  /** A call of another server, which brings requests. */
+  /** An incoming gRPC call from another Raft server, which carries one or more requests. */
   interface Call {
-    /** Ends the call, so that the other server begins a new one. */
+    /** Aborts the gRPC call, so that the other server opens a new one. */
     void cut();
   }
 
   /**
-   * Belongs to one start of Raft, because a thread that hangs may keep the lock.
-   *
-   * @param turn held from the look at the entries under way until Ratis has the request
+   * The state for delivering entries to Ratis. Each start of Raft has its own, because a hung
+   * thread may keep the lock.
+   * @param turn held from the check for unflushed entries until Ratis has the request
    */
   private record Writing(LongPredicate isUnderWay, ReentrantLock turn) {}
 
@@ -51,7 +57,7 @@ public final class RaftRequestAdmission {
   // Under the monitor.
   private final Set<Call> calls = new HashSet<>();
 
-  /** The requests that are being taken, the oldest first. */
+  /** The requests that Ratis is currently processing, the oldest first. */
   private final Set<Request> taking = new LinkedHashSet<>();
 
   private static final class Request {
@@ -77,17 +83,19 @@ public final class RaftRequestAdmission {
     open = true;
   }
 
-  /** From now on {@link #deliver} asks these {@link UnflushedEntries}. */
+  /**
+   * Sets the test for which indexes have unflushed entries, for a newly started Raft group. {@link
+   * #deliver} delays requests that overlap them.
+   */
   public void watch(LongPredicate entriesUnderWay) {
     writing = new Writing(entriesUnderWay, new ReentrantLock());
   }
 
   /**
-   * Gives Ratis a request with entries, once no earlier request's entry at one of their indexes is
-   * under way. To be called within {@link #pass}, so that {@link HangCheck} ends a wait that is too
-   * long.
-   *
-   * @return false if the gate has closed before
+   * Passes a request with entries to Ratis, after waiting until no earlier request has an unflushed
+   * entry at any of their indexes. Call it within {@link #pass}, so that {@link HangCheck} detects
+   * a wait that is too long.
+   * @return false if the gate closed first
    */
   boolean deliver(long firstIndex, long lastIndex, Runnable request) {
     while (!tryDeliver(writing, firstIndex, lastIndex, request)) {
@@ -116,9 +124,9 @@ public final class RaftRequestAdmission {
   }
 
   /**
-   * Delays the election of a hand-over until this log is as long as the leader's will be. Ratis
-   * (3.3.0) calls the successor as soon as it has the last entry, but appends another one when that
-   * is committed. Voters with the longer log would refuse their votes.
+   * Delays the election of a leadership transfer until this node's log is as long as the leader's
+   * will be. Ratis (3.3.0) triggers the successor as soon as it has the last entry, but appends
+   * another entry when that is committed. Voters with the longer log would refuse their votes.
    */
   void awaitCommitEntry(BooleanSupplier isDue) {
     long sinceNanos = world.clock().nanoTime();
@@ -136,17 +144,23 @@ public final class RaftRequestAdmission {
     return entries;
   }
 
-  /** A leader runs: it has sent a request, or is this node. */
+  /** Records that a leader is alive now, because it has sent a request or is this node. */
   public void led() {
     ledNanos = world.clock().nanoTime();
   }
 
-  /** Since a leader was known to run, or since Raft began. */
+  /**
+   * Returns the time since a leader was last known to be alive, or since the Raft group started if
+   * that is more recent.
+   */
   public long unledNanos() {
     return world.clock().nanoTime() - ledNanos;
   }
 
-  /** For how long Raft has been taking the oldest request that it takes; 0 if there is none. */
+  /**
+   * Returns for how long Ratis has been processing its oldest unfinished request, or 0 if there is
+   * none.
+   */
   public long busyNanos() {
     return monitor.locked(() ->
         taking.isEmpty() ? 0 : world.clock().nanoTime() - taking.iterator().next().beganNanos);
@@ -160,7 +174,10 @@ public final class RaftRequestAdmission {
     monitor.runLocked(() -> calls.remove(call));
   }
 
-  /** From now on nothing passes. Cuts all calls if a request hangs. */
+  /**
+   * Stops admitting Raft requests, and waits up to two seconds for those in progress. If one hangs,
+   * aborts all incoming calls.
+   */
   public void close() {
     List<Call> hung = List.of();
     monitor.lock();
@@ -182,7 +199,10 @@ public final class RaftRequestAdmission {
     hung.forEach(Call::cut);
   }
 
-  /** Has a request taken; false, and nothing done, if the gate is closed. */
+  /**
+   * Runs a Raft request and tracks it as in progress meanwhile. Returns false without running it if
+   * the gate is closed.
+   */
   boolean pass(Runnable request) {
     Request passing = new Request(world.clock().nanoTime());
     monitor.lock();

@@ -6,7 +6,10 @@ import org.apache.ratis.util.ExitUtils;
 
 /** The settings of Ratis and its Netty that hold for the whole JVM. */
 public final class RatisGlobals {
-  /** gRPC logs through another library; held here so that its level stays. */
+  /**
+   * The java.util.logging logger that gRPC uses. This reference keeps it, and so its level, from
+   * being garbage collected.
+   */
   private static final Logger GRPC_LOG = Logger.getLogger("org.apache.ratis.thirdparty");
 
   private static final String NETTY = "org.apache.ratis.thirdparty.io.netty.";
@@ -14,8 +17,9 @@ public final class RatisGlobals {
   private RatisGlobals() {}
 
   /**
-   * Ratis would end the JVM when an exception leaves any thread, and when its port is taken; and
-   * its Netty would unpack native libraries into the directory for temporary files.
+   * Applies JVM-wide settings for Ratis and its Netty. Without them Ratis would exit the JVM on any
+   * uncaught exception or if its port is in use, and Netty would unpack native libraries into the
+   * temporary directory.
    */
   public static void configure() {
     setIfAbsent(NETTY + "transport.noNative", "true");

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class RatisStreams implements AutoCloseable {
   private static final int EVENT_LOOPS = 2;
 
-  /** gRPC needs an address for a channel. It looks up no name of this form. */
+  /**
+   * A placeholder address, because gRPC requires one for each channel. It does no DNS lookup for a
+   * name of this form.
+   */
   private static final InetSocketAddress ANY = InetSocketAddress.createUnresolved("quorum", 1);
 
   private final World world;
@@ -35,18 +38,21 @@ public final class RatisStreams implements AutoCloseable {
 
   /** Opens connections to other members. Thread-safe. */
   public interface Dialer {
-    /** Whether {@link #open} connects to this address. If not, gRPC opens a socket itself. */
+    /**
+     * Returns whether this dialer opens the connections to the given address. If not, gRPC opens a
+     * socket itself.
+     */
     boolean isFor(InetSocketAddress member);
 
     /**
-     * A connection that is authenticated and encrypted as far as the node's settings ask.
-     *
+     * Opens a connection to another member, authenticated and encrypted as the node's settings
+     * require.
      * @throws java.net.ConnectException only if no process listens at the address
      */
     Connection open(InetSocketAddress member) throws IOException;
   }
 
-  /** Takes no connections until a quorum is opened with it. */
+  /** Creates the event loops. Incoming connections are closed until a quorum uses this object. */
   public RatisStreams(World world, Dialer dialer) {
     this.world = world;
     this.dialer = dialer;
@@ -68,12 +74,14 @@ public final class RatisStreams implements AutoCloseable {
         current.eventLoop().execute(() -> current.accept(accepted));
       }
     } catch (RejectedExecutionException e) {
-      // The event loop has ended with the node.
+      // The event loop has already shut down, because the node is stopping.
       accepted.close();
     }
   }
 
-  /** The same server, which gets its connections from {@link #take}. */
+  /**
+   * Configures a gRPC server to get its connections from {@link #take} instead of binding a port.
+   */
   public NettyServerBuilder serving(NettyServerBuilder builder) {
     return builder
         .channelFactory(Server::new)
@@ -81,7 +89,10 @@ public final class RatisStreams implements AutoCloseable {
         .workerEventLoopGroup(loops);
   }
 
-  /** The start of a channel to a member; empty if gRPC is to open a socket itself. */
+  /**
+   * Returns a builder for a gRPC channel to a member over the node's own connections, or empty if
+   * gRPC should open a socket itself.
+   */
   public Optional<NettyChannelBuilder> channelTo(String host, int port) {
     InetSocketAddress member = InetSocketAddress.createUnresolved(host, port);
     if (!dialer.isFor(member)) {
@@ -95,14 +106,17 @@ public final class RatisStreams implements AutoCloseable {
             .disableRetry());
   }
 
-  /** Ends the event loops. Must follow the quorum's end. */
+  /** Shuts down the Netty event loops. Call it only after the quorum is closed. */
   @Override
   public void close() {
     // gRPC closes its channels in the event loops, perhaps after the quorum's close has returned.
     var _ = loops.shutdownGracefully(1, 5, TimeUnit.SECONDS);
   }
 
-  /** Stands for the bound port. */
+  /**
+   * A Netty server channel without a socket. It stands in for the bound port, and gets the
+   * connections that the node has accepted.
+   */
   private final class Server extends AbstractServerChannel {
     private final ChannelConfig config = new StreamChannel.WithoutSocket(this);
     private volatile @Nullable SocketAddress address;
@@ -127,7 +141,7 @@ public final class RatisStreams implements AutoCloseable {
       open = false;
     }
 
-    /** Connections come without being asked for. */
+    /** Does nothing, because the node pushes accepted connections into this channel. */
     @Override
     protected void doBeginRead() {}
 

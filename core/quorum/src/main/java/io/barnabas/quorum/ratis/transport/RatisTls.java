@@ -10,7 +10,7 @@ public sealed interface RatisTls {
     return true;
   }
 
-  /** What was loaded from a key store and a trust store. */
+  /** The key manager and trust manager that were loaded from a key store and a trust store. */
   record Managers(KeyManager keys, TrustManager trusted) implements RatisTls {}
 
   /**

@@ -5,10 +5,9 @@ import java.util.function.LongPredicate;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * The member that handles Raft's requests on this node.
- *
- * @param votes whether it has a vote, as far as it knows
- * @param isPast whether it has committed an index, and has entries behind it
+ * Describes this node's Raft member to the check of incoming Raft requests.
+ * @param votes whether the member currently runs as a voter
+ * @param isPast whether it has committed a given index and has further entries after it
  * @param isCommitEntryDue whether its log lacks the entry that a leader appends after a commit
  */
 public record Recipient(

@@ -16,15 +16,13 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a server's call on to Ratis only if it is addressed to this member. Ratis alone would also
- * accept calls to the member that the node was with its former disk, and fail when entries come to
- * both at the same time. No call passes while Raft does not run here, as Ratis would log each one
- * as an error with a stack trace.
- *
- * <p>Nor does a request for a vote come through to a member without one. The node that asks has
- * made it a voter, and this one has not heard of it yet. Ratis would refuse the vote (3.3.0), and
- * an only voter whose leadership ended while it got company would never lead again. Without a
- * response it leads.
+ * Passes another server's gRPC call to Ratis only if it is addressed to this member. Ratis alone
+ * would also accept calls to the member that this node was with its former disk, and fail when
+ * entries arrive for both at once. No call passes while Raft is not running, because Ratis would
+ * log each as an error with a stack trace.
+ * <p>A vote request to an observer is blocked too. The candidate has promoted this member, which
+ * has not learnt of that yet. Ratis (3.3.0) would refuse the vote, and a sole voter that lost its
+ * leadership while adding a second voter would never lead again. Without a response, it is elected.
  */
 public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     implements RaftRequestAdmission.Call {
@@ -75,7 +73,8 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
         long firstIndex = append.getEntries(0).getIndex();
         hasPassed = gate.deliver(firstIndex, firstIndex + append.getEntriesCount() - 1, request);
       }
-      // Each rewrites the membership file without a lock, and a leader repeats a slow one.
+      // Snapshot requests are delivered one at a time: each rewrites the file of members without a
+      // lock, and a leader repeats a slow one.
       case InstallSnapshotRequestProto _ -> hasPassed = gate.deliver(0, -1, request);
       case StartLeaderElectionRequestProto _ -> {
         gate.awaitCommitEntry(self.isCommitEntryDue());
@@ -89,10 +88,11 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
   }
 
   /**
-   * A leader repeats a slow snapshot, so one may arrive after later entries. Ratis would go back to
-   * the members that it names, and write their file while it applies those entries.
+   * Removes the member configuration from a snapshot request that this node's log has already
+   * passed. A leader repeats a slow snapshot, so it may arrive after later entries. Ratis would
+   * revert to its members, and write their file while it applies those entries.
    */
-  @SuppressWarnings("unchecked") // It is of the same class as before.
+  @SuppressWarnings("unchecked") // The rebuilt message has the same class as the original.
   private Q withoutStaleMembers(Q message) {
     if (message instanceof InstallSnapshotRequestProto snapshot
         && self.isPast().test(snapshot.getSnapshotChunk().getTermIndex().getIndex())) {
@@ -118,7 +118,9 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     }
   }
 
-  /** Whether the call had not been ended here before. */
+  /**
+   * Closes the gRPC call with the given reason. Returns false if this check had already closed it.
+   */
   private boolean end(String why) {
     if (refused.getAndSet(true)) {
       return false;
@@ -132,11 +134,11 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
   }
 
   /**
-   * A request that begins with the very first entry proves no more than the entries that it brings.
-   * Ratis would take one more for committed, which may be another leader's here: this node would
-   * refuse for ever what the others have in that place.
+   * Caps the commit index of an AppendEntries request that starts at the log's beginning to the
+   * last entry that it carries. Ratis would treat one more entry as committed, although this node's
+   * entry there may come from another leader. The node would then reject the correct entry forever.
    */
-  @SuppressWarnings("unchecked") // It is of the same class as before.
+  @SuppressWarnings("unchecked") // The rebuilt message has the same class as the original.
   static <Q> Q committingOnlyWhatMatches(Q message) {
     if (message instanceof AppendEntriesRequestProto append
         && !append.hasPreviousLog()
@@ -146,7 +148,10 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     return message;
   }
 
-  /** The thread that takes the call's requests hangs, so the listener is not told. */
+  /**
+   * Aborts the gRPC call so that the other server reconnects. Ratis's listener is not notified,
+   * because the thread that processes the call's requests hangs.
+   */
   @Override
   public void cut() {
     end("Restarts");
@@ -164,7 +169,10 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     super.onComplete();
   }
 
-  /** Only now gRPC has Ratis take the request of a call that brings a single one. */
+  /**
+   * Passes the end of the request stream to Ratis. For a call with a single request this goes
+   * through the gate, because gRPC only now lets Ratis process that request.
+   */
   @Override
   public void onHalfClose() {
     if (refused.get()) {

@@ -18,21 +18,29 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Gives up a connection, and cancels its calls, if no response at all follows a request in time.
- * gRPC would keep it for ever, even one whose handshake never ends. Its keepalive is no remedy: the
- * servers of earlier releases disconnect a client that pings often. Thread-safe.
+ * A gRPC channel that drops its connection and cancels its calls if no response at all follows a
+ * request in time. gRPC would keep the connection forever, even one whose handshake never ends. Its
+ * keepalive is no remedy, because servers of earlier releases disconnect a client that pings often.
+ * Thread-safe.
  */
 public final class ReconnectingChannel extends Channel {
-  /** Counts from the first request after the last response. */
+  /**
+   * How long a connection may stay silent before it is replaced, counted from the first request
+   * after the last response.
+   */
   public static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** A large request gets the time to cross a link this slow. Else it would begin anew for ever. */
+  /**
+   * The slowest transfer rate assumed when extending the silence limit for a large request. Without
+   * the extension, such a request would be restarted forever on a slow link.
+   */
   static final int MIN_BYTES_PER_SECOND = 32 * 1024;
 
   private final Clock clock;
   private final ManagedChannel channel;
 
-  // Under this. Unlike a call, its context may be cancelled by any thread.
+  // The following fields are guarded by this object. Calls are cancelled through their context,
+  // because any thread may cancel a context but not a call.
   private Context.CancellableContext calls = Context.ROOT.withCancellation();
   private boolean awaitsResponse;
   private long deadlineNanos;
@@ -45,7 +53,10 @@ public final class ReconnectingChannel extends Channel {
     transferEndNanos = clock.nanoTime();
   }
 
-  /** For the owner, which shuts it down. Calls made on it directly are not watched. */
+  /**
+   * Returns the underlying gRPC channel, so that its owner can shut it down. Calls made directly on
+   * it are not monitored for silence.
+   */
   public ManagedChannel managed() {
     return channel;
   }
@@ -100,13 +111,17 @@ public final class ReconnectingChannel extends Channel {
   private void reconnectIfSilent() {
     if (takeExpiry()) {
       QuorumLogger.LOG.debug("No response from {}: reconnecting", authority());
-      // Idle first, because a cancelled caller may try again at once.
+      // Drop the connection before cancelling the calls, because a cancelled caller may retry at
+      // once.
       channel.enterIdle();
       var _ = replaceContext().cancel(new TimeoutException("The connection stayed silent"));
     }
   }
 
-  /** Whether the deadline has passed. If it has moved, the timer follows it. */
+  /**
+   * Returns true, once, if the silence deadline has passed without a response. If the deadline has
+   * moved, reschedules the timer instead.
+   */
   private synchronized boolean takeExpiry() {
     hasTimer = false;
     if (!awaitsResponse) {
@@ -136,7 +151,10 @@ public final class ReconnectingChannel extends Channel {
       super.start(new Responses<>(listener), headers);
     }
 
-    /** Ratis holds a request back until its stream is ready. */
+    /**
+     * Returns whether the stream can accept a request. If not, starts the silence timer, because
+     * Ratis holds its request back until the stream is ready.
+     */
     @Override
     public boolean isReady() {
       boolean ready = super.isReady();
@@ -169,8 +187,9 @@ public final class ReconnectingChannel extends Channel {
     }
 
     /**
-     * The peer's errors are responses. But after a failed connection attempt, gRPC itself fails all
-     * calls until a later attempt has succeeded, and that one may hang.
+     * Counts an error from the peer as a response. Errors while the channel is not connected do not
+     * count: after a failed connection attempt gRPC itself fails all calls until a later attempt
+     * succeeds, and that attempt may hang.
      */
     @Override
     public void onClose(Status status, Metadata trailers) {

@@ -14,8 +14,9 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelPipeline;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Lets one port take connections with TLS and without. The first byte of a connection decides, and
- * gRPC's own code does the rest. gRPC has no public way to do this.
+ * Lets one gRPC port accept both TLS and plain-text connections. The first byte of a connection
+ * selects gRPC's handler for the rest. This uses gRPC's internal API, because there is no public
+ * one for it.
  */
 public final class TlsOrPlainText implements ProtocolNegotiator {
   /** The first byte of TLS. Plain HTTP/2 begins with the letter P. */
@@ -44,7 +45,10 @@ public final class TlsOrPlainText implements ProtocolNegotiator {
     plainText.close();
   }
 
-  /** Waits for a connection's first bytes, and then gives way to the handler that fits them. */
+  /**
+   * Waits for a connection's first bytes, and then replaces itself by gRPC's handler for TLS or for
+   * plain text.
+   */
   private final class FirstByte extends ChannelInboundHandlerAdapter {
     private final GrpcHttp2ConnectionHandler connection;
 
