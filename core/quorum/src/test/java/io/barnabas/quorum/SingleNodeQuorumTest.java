@@ -62,7 +62,7 @@ class SingleNodeQuorumTest {
   }
 
   @Test
-  void ofTwoEntriesDecidedOnTheSameOneOnlyTheFirstIsTaken() {
+  void ofTwoProposalsWithTheSameExpectedIndexOnlyTheFirstCommits() {
     live(
         NO_SNAPSHOTS,
         (world, quorum) -> {

@@ -104,7 +104,7 @@ class HttpServerTest {
   }
 
   @Test
-  void whatIsNoRequestIsRefused() {
+  void malformedHttpRequestsAreRefused() {
     run(world -> {
       assertThat(sent(world, "GET / HTTP/1.1\r\n" + "A: b\r\n".repeat(300)).status())
           .isEqualTo(400);
@@ -243,7 +243,7 @@ class HttpServerTest {
   }
 
   @Test
-  void aClientThatWaitsForConsentGetsItOnlyForABodyThatFits() {
+  void continueIsSentOnlyForABodyThatFits() {
     String head =
         "POST /echo HTTP/1.1\r\nExpect: 100-continue\r\nConnection: close\r\nContent-Length: ";
     run(world -> {

@@ -133,7 +133,7 @@ class PeerLineTest {
   }
 
   @Test
-  void whatIsNoReplyEndsTheConnection() {
+  void anInvalidResponseEndsTheConnection() {
     FakePeer.Script wrongNumber =
         (self, connection, header, asked) ->
             connection.write(FakePeer.reply(header, asked).putInt(4, 7_777));
@@ -182,7 +182,7 @@ class PeerLineTest {
   }
 
   @Test
-  void aBreakInEndsOneRequest() {
+  void anAbortEndsOneRequest() {
     simulate(line -> {
       FakePeer peer =
           FakePeer.start(
@@ -236,7 +236,7 @@ class PeerLineTest {
   }
 
   @Test
-  void aClosedLineAsksNoMore() {
+  void aClosedLineSendsNoMoreRequests() {
     simulate(line -> {
       FakePeer peer = FakePeer.start(world.machine("n1"), (self, connection, header, asked) -> {});
       later(50, line::close);

@@ -170,7 +170,7 @@ class PeersTest {
 
   /** An HTTP/2 server begins each connection with a frame that could be the start of a response. */
   @Test
-  void aResponseThatIsNoneCostsTheRequestAlone() {
+  void anInvalidResponseFailsOnlyItsRequest() {
     simulate(
         1,
         (world, peers) -> {
@@ -322,7 +322,7 @@ class PeersTest {
   }
 
   @Test
-  void aSlowPeerIsGivenUpInTimeAndSoIsOneThatIsNotHeardOf() {
+  void requestsToSlowOrSilentPeersTimeOut() {
     simulate(
         1,
         (world, peers) -> {
@@ -355,7 +355,7 @@ class PeersTest {
 
   /** However short the time limits of some requests are, and however long this goes on. */
   @Test
-  void whatNobodyWaitsForAnyMoreHarmsNoOtherRequest() {
+  void anAbandonedRequestHarmsNoOtherRequest() {
     simulate(
         1,
         (world, peers) -> {
@@ -382,7 +382,7 @@ class PeersTest {
   }
 
   @Test
-  void aPeerThatSendsGarbageIsLeft() {
+  void aPeerThatSendsGarbageIsDisconnected() {
     FakePeer.Script wrongNumber =
         (self, connection, header, asked) ->
             connection.write(FakePeer.reply(header, asked).putInt(4, 7_777));

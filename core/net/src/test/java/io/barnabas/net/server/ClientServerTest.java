@@ -109,7 +109,7 @@ class ClientServerTest {
 
   /** Requests for either topic are handled until the test releases them. */
   @Test
-  void whoseRequestIsStuckIsNotKept() throws IOException {
+  void aConnectionWithAStuckRequestIsClosed() throws IOException {
     Map<String, CompletableFuture<Void>> begun = new ConcurrentHashMap<>();
     CompletableFuture<Void> goOn = new CompletableFuture<>();
     for (String topic : List.of("stuck", "other", "later")) {
@@ -324,7 +324,7 @@ class ClientServerTest {
   }
 
   @Test
-  void whatIsNoRequestClosesTheConnection() throws IOException {
+  void aMalformedRequestClosesTheConnection() throws IOException {
     try (ClientServer server = start(metadata(ClientServerTest::echo))) {
       ByteBuffer tooLong = ByteBuffer.allocate(4).putInt(MAX_REQUEST_BYTES + 1).flip();
       ByteBuffer negative = ByteBuffer.allocate(4).putInt(-1).flip();

@@ -158,7 +158,7 @@ class ConnectionEndsTest {
   }
 
   @Test
-  void whoWaitsIsToldWhenTheResponsesBeforeItCannotBeSent() {
+  void aWaitingHandlerIsNotifiedWhenEarlierResponsesCannotBeSent() {
     ScriptedConnection script = new ScriptedConnection(metadataFrame(1), fetchFrame());
     script.writing =
         () -> {
@@ -245,7 +245,7 @@ class ConnectionEndsTest {
   }
 
   @Test
-  void whoWaitsIsToldThatTheNodeStopsEvenBeforeItsHandlerReturns() {
+  void aCallIsNotifiedOfShutdownEvenBeforeItsHandlerReturns() {
     ScriptedConnection script = new ScriptedConnection(fetchFrame());
     ClientConnection connection = connection(script);
     duringFetch = connection::drain;

@@ -21,7 +21,7 @@ class FailedHandshakesTest {
   }
 
   @Test
-  void aHostIsSaidOnceAMinuteWithHowManyThereWere() {
+  void aHostIsLoggedOnceAMinuteWithItsFailureCount() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     world.run(() -> {
       FailedHandshakes failed = new FailedHandshakes(world.clock());

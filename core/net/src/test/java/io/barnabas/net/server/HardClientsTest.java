@@ -313,7 +313,7 @@ class HardClientsTest {
   }
 
   @Test
-  void whoeverWaitsIsToldOfTheEnd() throws Exception {
+  void waitingHandlersAreNotifiedOfADisconnect() throws Exception {
     List<Call> calls = new ArrayList<>();
     try (TestClient client = connect()) {
       client.send(metadataFrame(1, LATER), metadataFrame(2, LATER));
@@ -412,7 +412,7 @@ class HardClientsTest {
   }
 
   @Test
-  void whoWaitsForMoreGetsAResponseWhenTheNodeStops() throws Exception {
+  void aWaitingCallGetsAResponseWhenTheNodeStops() throws Exception {
     try (TestClient client = connect()) {
       client.send(metadataFrame(1, "poll"), metadataFrame(2, "poll"));
       waiting.take();

@@ -49,7 +49,7 @@ class OtherProtocolsTest {
   }
 
   @Test
-  void anyOtherLengthIsAsItWas() {
+  void otherLengthsAreNotMistakenForAProtocol() {
     expect(new byte[] {0x7f, 0, 0, 0}, "it sent a request of 2130706432 bytes");
     assertThat(OtherProtocols.recognise(100)).isEmpty();
   }

@@ -49,7 +49,7 @@ class ScarceMemoryTest {
 
   @Test
   @Tag("slow")
-  void noMoreIsTakenThanThereIsAndAllGetTheirTurn() {
+  void theMemoryLimitHoldsAndAllRequestsGetTheirTurn() {
     for (long seed : Seeds.atLeast(100)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       SlabPool pool = new SlabPool(/* processors= */ 2);
@@ -111,7 +111,7 @@ class ScarceMemoryTest {
   }
 
   @Test
-  void whoGivesUpLetsTheNextOneGo() {
+  void aCancelledWaiterLetsTheNextOneProceed() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RequestMemory memory = new RequestMemory(world, new SlabPool(/* processors= */ 2), LIMITS);
     world.run(() -> {

@@ -51,7 +51,7 @@ class HandshakesTest {
   }
 
   @Test
-  void aTimerThatFiresBeforeItIsThereStillEndsIt() {
+  void aTimerThatFiresAtOnceStillAbortsTheHandshake() {
     run((world, stream) -> {
       Handshakes handshakes = new Handshakes(new Hasty(world), 10);
       handshakes.begin(stream, 0);
@@ -61,7 +61,7 @@ class HandshakesTest {
   }
 
   @Test
-  void oneThatTakesTooLongEnds() {
+  void aHandshakeThatTakesTooLongIsAborted() {
     run((world, stream) -> {
       Handshakes handshakes = new Handshakes(world, 10);
       handshakes.begin(stream, 1_000_000);
@@ -72,7 +72,7 @@ class HandshakesTest {
   }
 
   @Test
-  void oneThatEndsInTimeIsLeftAlone() {
+  void aHandshakeThatEndsInTimeIsNotAborted() {
     run((world, stream) -> {
       Handshakes handshakes = new Handshakes(world, 10);
       handshakes.begin(stream, 1_000_000);

@@ -354,7 +354,7 @@ class TlsNetworkTest {
   }
 
   @Test
-  void whoSpeaksNoTlsOrNothingIsLeft() {
+  void plaintextAndSilentClientsAreDisconnected() {
     simulate(
         1,
         world -> {

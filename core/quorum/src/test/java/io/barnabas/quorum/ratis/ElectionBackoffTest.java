@@ -36,7 +36,7 @@ class ElectionBackoffTest {
   }
 
   @Test
-  void electionsThatFollowEachOtherDoubleItAndCalmHalvesIt() {
+  void repeatedElectionsDoubleTheFactorAndCalmHalvesIt() {
     after(1, 0);
     for (int expected : new int[] {1, 2, 4, 8, 16, 16}) {
       term++;
@@ -47,7 +47,7 @@ class ElectionBackoffTest {
   }
 
   @Test
-  void eachVoteThatTakesHalfTheTimeoutToStoreDoublesIt() {
+  void eachVoteThatTakesHalfTheTimeoutToStoreDoublesTheFactor() {
     assertThat(round(0, 100)).isEqualTo(1);
     for (int expected : new int[] {2, 4, 8, 8}) {
       assertThat(round(0, 1_000)).isEqualTo(expected);

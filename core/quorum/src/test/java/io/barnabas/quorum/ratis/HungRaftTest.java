@@ -48,7 +48,7 @@ class HungRaftTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aVoterWhoseRaftHangsBeginsAnew(boolean leads) throws IOException {
+  void aVoterWhoseRaftHangsRestartsIt(boolean leads) throws IOException {
     CountDownLatch enough = new CountDownLatch(1);
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
       nodes.start(1, 2, 3);
@@ -215,7 +215,7 @@ class HungRaftTest {
    * Here this is the voter with the longest log, so no other one can win.
    */
   @Test
-  void votersThatElectNoLeaderBeginAnew() throws IOException {
+  void votersThatElectNoLeaderRestartRaft() throws IOException {
     AtomicInteger vanished = new AtomicInteger();
     ThreadLocal<Integer> sender = ThreadLocal.withInitial(() -> 0);
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
@@ -283,7 +283,7 @@ class HungRaftTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void aMemberThatTakesNoEntriesBeginsAnew(int voters) throws IOException {
+  void aMemberThatAcceptsNoEntriesRestartsRaft(int voters) throws IOException {
     AtomicBoolean failed = new AtomicBoolean();
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), voters, 2 - voters)) {
       nodes.start(1, 2);

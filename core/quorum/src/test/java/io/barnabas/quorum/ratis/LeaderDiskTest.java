@@ -36,7 +36,7 @@ class LeaderDiskTest {
   }
 
   @Test
-  void whatDoesNotMoveForLongHangs() {
+  void aDiskThatFlushesNothingForLongHangs() {
     assertThat(hangs(4, 5, BEGIN)).isFalse();
     assertThat(hangs(4, 6, BEGIN + SECOND)).isFalse();
     assertThat(hangs(4, 7, BEGIN + 2 * SECOND)).isTrue();
@@ -45,7 +45,7 @@ class LeaderDiskTest {
   }
 
   @Test
-  void whatMovesDoesNotHang() {
+  void aDiskThatKeepsFlushingDoesNotHang() {
     for (int i = 0; i < 10; i++) {
       assertThat(hangs(i, 20, BEGIN + i * SECOND)).isFalse();
     }
@@ -61,7 +61,7 @@ class LeaderDiskTest {
   }
 
   @Test
-  void aNodeThatLeadsAnewHasItsTime() {
+  void aNewLeadershipRestartsTheDiskTimeout() {
     assertThat(hangs(4, 5, BEGIN)).isFalse();
     disk.forget();
     assertThat(hangs(4, 5, BEGIN + 9 * SECOND)).isFalse();

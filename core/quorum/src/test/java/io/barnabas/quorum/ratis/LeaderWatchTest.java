@@ -77,7 +77,7 @@ class LeaderWatchTest {
 
   /** Node 1 would go first, but node 2 would not give it its vote. */
   @Test
-  void whoseLogEndsEarlierDoesNotGoFirst() throws IOException {
+  void aVoterWithAShorterLogDoesNotStartTheEarlyElection() throws IOException {
     try (TestNodes nodes = new TestNodes(root, PATIENT, 3, 0);
         LeaderProcess leader = LeaderProcess.start(nodes.options(3))) {
       nodes.start(1, 2);

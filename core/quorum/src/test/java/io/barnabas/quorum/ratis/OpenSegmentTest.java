@@ -18,7 +18,7 @@ class OpenSegmentTest {
 
   /** Only a write makes the pages dirty again that a failed fsync has left in the page cache. */
   @Test
-  void isWrittenAgainUnchangedBeforeRatisStarts() throws IOException {
+  void theOpenSegmentIsRewrittenUnchangedBeforeRatisStarts() throws IOException {
     QuorumMember self = new QuorumMember(1, new UUID(1, 1), TestNodes.HOST, 1);
     ClusterFile cluster = new ClusterFile(new UUID(7, 7), self, List.of(self), true);
     Path log = Files.createDirectories(cluster.raftDirectory(directory).resolve("current"));

@@ -177,7 +177,7 @@ class RatisBootstrapTest {
   }
 
   @Test
-  void votersThatNameDifferentVotersFoundNothing() throws IOException {
+  void votersThatNameDifferentVotersBootstrapNothing() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 1);
         RatisQuorum second = nodes.open(2)) {
       assertThat(second.bootstrapped()).isNotDone();

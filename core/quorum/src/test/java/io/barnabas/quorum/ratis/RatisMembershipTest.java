@@ -153,7 +153,7 @@ class RatisMembershipTest {
   }
 
   @Test
-  void theSameIfItsLeaderIsTheOnlyVoter() throws Exception {
+  void aRemovedMemberComesBackIfItsLeaderIsTheOnlyVoter() throws Exception {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 1)) {
       nodes.start(1, 2);
       awaitVoters(nodes, List.of(1), List.of(2));
@@ -185,7 +185,7 @@ class RatisMembershipTest {
   }
 
   @Test
-  void oneThatFollowsAndWasAwayCatchesUpByASnapshot() throws IOException {
+  void anObserverThatWasAwayCatchesUpByASnapshot() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.manySnapshots(), 1, 2)) {
       nodes.start(1, 2, 3);
       awaitVoters(nodes, List.of(1), List.of(2, 3));
@@ -208,7 +208,7 @@ class RatisMembershipTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void oneThatFollowsGoesOnWhenAnotherCannotJoin(int voters) throws IOException {
+  void anObserverContinuesWhenAnotherCannotJoin(int voters) throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), voters, 2)) {
       int follower = voters + 1;
       nodes.start(IntStream.rangeClosed(1, follower).toArray());

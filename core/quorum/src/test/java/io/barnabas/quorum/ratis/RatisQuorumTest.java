@@ -79,7 +79,7 @@ class RatisQuorumTest {
   /** gRPC by itself would let a voter call one that was away again after up to two minutes. */
   @Test
   @SuppressWarnings("ReferenceEquality") // A new connection has a new proxy.
-  void whoHasStartedIsCalledByANewConnection() throws IOException {
+  void aRestartedMemberIsCalledOverANewConnection() throws IOException {
     RatisTuning silent = new RatisTuning(600_000, 600_000, 20_000, 20 << 20, 10_000, 1 << 20);
     try (TestNodes nodes = new TestNodes(root, silent, 2, 0)) {
       nodes.start(1, 2);

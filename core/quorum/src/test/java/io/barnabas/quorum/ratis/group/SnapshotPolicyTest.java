@@ -9,7 +9,7 @@ class SnapshotPolicyTest {
   private final SnapshotPolicy due = new SnapshotPolicy(100);
 
   @Test
-  void oneIsDueAfterSoManyBytesAndOnlyOnceAtATime() {
+  void aSnapshotIsDueAfterEnoughBytesAndOnlyOneAtATime() {
     assertThat(due.applied(99)).isFalse();
     assertThat(due.applied(1)).isTrue();
     assertThat(due.applied(1_000)).isFalse();
@@ -20,7 +20,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void whatFailsIsAskedForAgainButNotAtEveryEntry() {
+  void aFailedSnapshotIsRetriedButNotAtEveryEntry() {
     assertThat(due.applied(100)).isTrue();
     due.responded();
     assertThat(due.applied(24)).isFalse();

@@ -48,7 +48,7 @@ class StoredGroupTest {
 
   /** A power loss may keep only a part of what was written last. */
   @Test
-  void anEntryThatIsHalfWrittenIsNone() throws IOException {
+  void aHalfWrittenEntryIsIgnored() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
       nodes.start(1);
       List<String> entries = nodes.commitAll("a", 5);

@@ -74,7 +74,7 @@ class MembershipMessageTest {
 
   /** Release 0.1 ends its messages before that, and does not read on in those of later ones. */
   @Test
-  void whatReleaseOneSaysIsOfTheFirstBootstrap() throws IOException {
+  void messagesOfTheFirstReleaseBelongToTheFirstGeneration() throws IOException {
     byte[] query = MembershipMessage.encode(HERE);
     int generation = 1 + Integer.BYTES + 2 * Long.BYTES;
     assertThat(MembershipMessage.query(Arrays.copyOf(query, query.length - generation - 1)))

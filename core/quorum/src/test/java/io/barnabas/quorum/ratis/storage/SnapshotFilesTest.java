@@ -30,7 +30,7 @@ class SnapshotFilesTest {
   private final List<String> entries = new ArrayList<>();
 
   @Test
-  void oneWithoutItsSumIsUsedIfTheLogBeginsAfterTheOlderOne() throws IOException {
+  void aSnapshotWithoutMd5IsUsedIfTheLogBeginsAfterTheOlderOne() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
       Path newest = stopWithTwoSnapshots(nodes, true);
       Files.delete(newest.resolveSibling(newest.getFileName() + ".md5"));
@@ -39,7 +39,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void aCorruptOneIsNamedIfTheLogBeginsAfterTheOlderOne() throws IOException {
+  void aCorruptSnapshotIsNamedIfTheLogBeginsAfterTheOlderOne() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
       Path newest = stopWithTwoSnapshots(nodes, true);
       flipLastBit(newest);
@@ -49,7 +49,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void theOlderOneAndTheLogStandInForACorruptOne() throws IOException {
+  void theOlderSnapshotAndTheLogReplaceACorruptSnapshot() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
       Path newest = stopWithTwoSnapshots(nodes, false);
       flipLastBit(newest);
@@ -85,7 +85,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void oneWithoutItsSumIsUsedIfTheLogEndsBeforeIt() throws IOException {
+  void aSnapshotWithoutMd5IsUsedIfTheLogEndsBeforeIt() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
       Path newest = stopWithTwoSnapshots(nodes, false);
       Files.delete(newest.resolveSibling(newest.getFileName() + ".md5"));
