@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -105,18 +104,15 @@ final class ModelCluster implements ManagedCluster {
   void start(int id, Optional<String> rack) {
     RegisterBroker registration =
         new RegisterBroker(
-            id,
-            new Uuid(id, random.nextLong()),
-            rack,
-            List.of(),
-            List.of(),
-            Features.supported(),
-            RegisterBroker.Files.AS_LEFT,
-            Map.of(),
-            Optional.empty(),
-            Set.of(),
-            false,
-            false);
+            new RegisterBroker.Identity(
+                id,
+                new Uuid(id, random.nextLong()),
+                rack,
+                List.of(),
+                List.of(),
+                Features.supported()),
+            RegisterBroker.StorageReport.of(RegisterBroker.Files.AS_LEFT),
+            RegisterBroker.Mode.CLUSTER);
     long epoch = submit(registration).epoch();
     submit(
         new BrokerHeartbeat(

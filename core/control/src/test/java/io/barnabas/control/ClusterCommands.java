@@ -89,18 +89,10 @@ final class ClusterCommands {
         before.isPresent() && oneIn(4) ? before.get().incarnation() : new Uuid(2, ++lastId);
     List<Uuid> directories = id % 2 == 0 ? List.of() : List.of(new Uuid(3, id));
     return new RegisterBroker(
-        id,
-        incarnation,
-        Optional.of("rack" + id % 2),
-        List.of(),
-        directories,
-        List.of(),
-        pick(List.of(RegisterBroker.Files.values())),
-        Map.of(),
-        Optional.empty(),
-        Set.of(),
-        oneIn(4),
-        false);
+        new RegisterBroker.Identity(
+            id, incarnation, Optional.of("rack" + id % 2), List.of(), directories, List.of()),
+        RegisterBroker.StorageReport.of(pick(List.of(RegisterBroker.Files.values()))),
+        new RegisterBroker.Mode(Set.of(), oneIn(4), false));
   }
 
   private CreateTopics createTopics() {

@@ -53,12 +53,14 @@ class MetadataHandlerTest {
   private static void createOn(ControlNode node, List<Integer> brokers) {
     node.controller()
         .submit(
-            new RegisterBroker(
-                2,
-                new Uuid(2, 2),
-                Optional.empty(),
-                List.of(new MetadataRecord.Endpoint("PLAINTEXT", "PLAINTEXT", "two", 9092)),
-                List.of()))
+            RegisterBroker.standalone(
+                new RegisterBroker.Identity(
+                    2,
+                    new Uuid(2, 2),
+                    Optional.empty(),
+                    List.of(new MetadataRecord.Endpoint("PLAINTEXT", "PLAINTEXT", "two", 9092)),
+                    List.of(),
+                    List.of())))
         .join();
     CreatableTopic topic =
         new CreatableTopic().setName("t").setNumPartitions(-1).setReplicationFactor((short) -1);

@@ -83,12 +83,14 @@ final class RandomCommands {
                   GroupBounds.DEFAULTS);
           case 6 -> new AllocateProducerIds(below(5), epochOf(image));
           default ->
-              new RegisterBroker(
-                  below(5),
-                  new Uuid(1, below(3)),
-                  Optional.of("rack" + below(2)),
-                  List.of(),
-                  List.of());
+              RegisterBroker.standalone(
+                  new RegisterBroker.Identity(
+                      below(5),
+                      new Uuid(1, below(3)),
+                      Optional.of("rack" + below(2)),
+                      List.of(),
+                      List.of(),
+                      List.of()));
         };
     used.add(command.getClass());
     return command;

@@ -77,18 +77,11 @@ final class HandMadeController {
         List.of(new MetadataRecord.Endpoint(LISTENER, "PLAINTEXT", host, PORT));
     return decide(
             new RegisterBroker(
-                id,
-                incarnation,
-                Optional.empty(),
-                endpoints,
-                List.of(),
-                List.of(),
-                RegisterBroker.Files.CRASHED,
-                Map.of(),
-                Optional.of(Set.of()),
-                Set.of(),
-                false,
-                false))
+                new RegisterBroker.Identity(
+                    id, incarnation, Optional.empty(), endpoints, List.of(), List.of()),
+                new RegisterBroker.StorageReport(
+                    RegisterBroker.Files.CRASHED, Map.of(), Optional.of(Set.of())),
+                RegisterBroker.Mode.CLUSTER))
         .epoch();
   }
 

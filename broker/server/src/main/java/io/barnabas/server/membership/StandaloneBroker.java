@@ -43,9 +43,14 @@ public final class StandaloneBroker {
    */
   public void join() throws StartupException {
     RegisterBroker command =
-        new RegisterBroker(
-                self.id(), self.incarnation(), self.rack(), self.endpoints(), self.directories())
-            .withFeatures(self.features());
+        RegisterBroker.standalone(
+            new RegisterBroker.Identity(
+                self.id(),
+                self.incarnation(),
+                self.rack(),
+                self.endpoints(),
+                self.directories(),
+                self.features()));
     try {
       long epoch = controller.submit(command).join().epoch();
       directories.all().forEach(each -> each.onFailure(cause -> reportDirectoryStatus(epoch)));

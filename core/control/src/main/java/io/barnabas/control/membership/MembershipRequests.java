@@ -127,7 +127,7 @@ public final class MembershipRequests {
             } else if (FutureFailures.cause(failure) instanceof UnsupportedVersionException) {
               LOG.warn(
                   "Broker {} is refused. {}",
-                  command.id(),
+                  command.identity().id(),
                   FutureFailures.cause(failure).getMessage());
             }
           });
@@ -168,24 +168,26 @@ public final class MembershipRequests {
     RegisterBroker.Files files =
         before.map(known -> files(request, known)).orElseGet(() -> unknownFiles(request));
     return new RegisterBroker(
-        request.brokerId(),
-        request.incarnationId(),
-        Optional.ofNullable(request.rack()),
-        endpoints(request),
-        request.logDirs(),
-        request.features().stream()
-            .map(each -> range(each.name(), each.minSupportedVersion(), each.maxSupportedVersion()))
-            .toList(),
-        files,
-        old(request, before, files),
-        MembershipFields.unflushedTopics(request),
-        sessions.unheard(),
-        before
-            .filter(known -> sessions.isAlive(known.id(), known.epoch()))
-            .filter(known ->
-                !isSuccessor(request, known) || !sessions.isMissed(known.id(), known.epoch()))
-            .isPresent(),
-        false);
+        new RegisterBroker.Identity(
+            request.brokerId(),
+            request.incarnationId(),
+            Optional.ofNullable(request.rack()),
+            endpoints(request),
+            request.logDirs(),
+            request.features().stream()
+                .map(each ->
+                    range(each.name(), each.minSupportedVersion(), each.maxSupportedVersion()))
+                .toList()),
+        new RegisterBroker.StorageReport(
+            files, old(request, before, files), MembershipFields.unflushedTopics(request)),
+        new RegisterBroker.Mode(
+            sessions.unheard(),
+            before
+                .filter(known -> sessions.isAlive(known.id(), known.epoch()))
+                .filter(known ->
+                    !isSuccessor(request, known) || !sessions.isMissed(known.id(), known.epoch()))
+                .isPresent(),
+            false));
   }
 
   /**
@@ -228,7 +230,7 @@ public final class MembershipRequests {
       BrokerRegistrationRequestData request,
       RegisterBroker command,
       Optional<MetadataRecord.BrokerImage> before) {
-    if (command.files() != RegisterBroker.Files.OLD) {
+    if (command.storage().files() != RegisterBroker.Files.OLD) {
       return;
     }
     if (TaggedField.RESTORED.isIn(request)) {
@@ -236,7 +238,7 @@ public final class MembershipRequests {
           "Broker {} starts with files that were restored from a backup, or that a crash of Kafka"
               + " has left. They are compared with the files of the other brokers before the broker"
               + " leads with them",
-          command.id());
+          command.identity().id());
       return;
     }
     long usedEpoch = MembershipFields.usedEpoch(request).orElse(UNUSED);
@@ -247,7 +249,7 @@ public final class MembershipRequests {
               + " stays without a leader until the former directories return, or until an unclean"
               + " election. Only directories that hold the newest records need"
               + " \"barnabas restore\"",
-          command.id());
+          command.identity().id());
       return;
     }
     LOG.warn(
@@ -255,7 +257,7 @@ public final class MembershipRequests {
             + " replicas are out of sync. A partition that no other broker can lead stays without a"
             + " leader until an unclean election. If newer files do not exist any more, stop it,"
             + " run \"barnabas restore\" with its data directories, and start it",
-        command.id(),
+        command.identity().id(),
         usedEpoch,
         before
             .map(known -> "the broker had epoch %s since".formatted(known.epoch()))
@@ -321,6 +323,7 @@ public final class MembershipRequests {
   /**
    * Handles BrokerHeartbeat: renews the broker's session, and fences, unfences or shuts down the
    * broker as its reported state requires.
+   *
    * @param connection the ID of the heartbeat's connection; empty if the broker is this node
    */
   public CompletableFuture<BrokerHeartbeatResponseData> heartbeat(

@@ -34,32 +34,8 @@ import org.jspecify.annotations.Nullable;
  * The command that registers a broker at its first start or after a restart. The broker begins as
  * fenced, and a heartbeat unfences it. The partitions that its previous incarnation led get other
  * leaders.
- * @param id the broker's ID; 0 or more
- * @param incarnation a random ID that is new at each start of the broker
- * @param directories the IDs of its data directories; empty if they have none
- * @param features the feature levels that it supports
- * @param files the state of its files, compared with its last run in the cluster
- * @param old its data directories that its last run did not use, each with the broker epoch of its
- * last use, or -1 if there is none
- * @param unflushed the topics that may have lost acknowledged records in a crash; empty if any
- * topic may have
- * @param unheard the brokers that have sent no heartbeat since this controller became active
- * @param earlierIsAlive whether the registered broker with this ID is known to be still running
- * @param alone whether it is a standalone node's broker, which is unfenced at once
  */
-public record RegisterBroker(
-    int id,
-    Uuid incarnation,
-    Optional<String> rack,
-    List<Endpoint> endpoints,
-    List<Uuid> directories,
-    List<FeatureRange> features,
-    Files files,
-    Map<Uuid, Long> old,
-    Optional<Set<Uuid>> unflushed,
-    Set<Integer> unheard,
-    boolean earlierIsAlive,
-    boolean alone)
+public record RegisterBroker(Identity identity, StorageReport storage, Mode mode)
     implements Command<RegisterBroker.Registered> {
   /**
    * The maximum number of former data directories that are remembered for a broker. If its disks
@@ -82,51 +58,70 @@ public record RegisterBroker(
     OLD
   }
 
-  public RegisterBroker {
-    endpoints = List.copyOf(endpoints);
-    directories = List.copyOf(directories);
-    features = List.copyOf(features);
-    old = Map.copyOf(old);
-    unflushed = unflushed.map(Set::copyOf);
-    unheard = Set.copyOf(unheard);
-  }
-
-  /** Creates the registration of a standalone node's broker, which is unfenced at once. */
-  public RegisterBroker(
+  /**
+   * What a registering broker states about itself.
+   *
+   * @param id the broker's ID; 0 or more
+   * @param incarnation a random ID that is new at each start of the broker
+   * @param directories the IDs of its data directories; empty if they have none
+   * @param features the feature levels that it supports
+   */
+  public record Identity(
       int id,
       Uuid incarnation,
       Optional<String> rack,
       List<Endpoint> endpoints,
-      List<Uuid> directories) {
-    this(
-        id,
-        incarnation,
-        rack,
-        endpoints,
-        directories,
-        List.of(),
-        Files.AS_LEFT,
-        Map.of(),
-        Optional.empty(),
-        Set.of(),
-        false,
-        true);
+      List<Uuid> directories,
+      List<FeatureRange> features) {
+    public Identity {
+      endpoints = List.copyOf(endpoints);
+      directories = List.copyOf(directories);
+      features = List.copyOf(features);
+    }
   }
 
-  public RegisterBroker withFeatures(List<FeatureRange> supported) {
-    return new RegisterBroker(
-        id,
-        incarnation,
-        rack,
-        endpoints,
-        directories,
-        supported,
-        files,
-        old,
-        unflushed,
-        unheard,
-        earlierIsAlive,
-        alone);
+  /**
+   * What a registering broker's files may have lost since its last run in the cluster.
+   *
+   * @param old its data directories that its last run did not use, each with the broker epoch of
+   *     its last use, or -1 if there is none
+   * @param unflushed the topics that may have lost acknowledged records in a crash; an empty
+   *     Optional if any topic may have
+   */
+  public record StorageReport(Files files, Map<Uuid, Long> old, Optional<Set<Uuid>> unflushed) {
+    public StorageReport {
+      old = Map.copyOf(old);
+      unflushed = unflushed.map(Set::copyOf);
+    }
+
+    /** Creates a report in which all data directories and topics are in the same state. */
+    public static StorageReport of(Files files) {
+      return new StorageReport(files, Map.of(), Optional.empty());
+    }
+  }
+
+  /**
+   * Says whether a broker registers on a standalone node or in a cluster, and what the active
+   * controller knows about the sessions of that cluster's brokers.
+   *
+   * @param silentBrokers the brokers that have sent no heartbeat since the controller became active
+   * @param previousIsAlive whether the registered broker with this ID is known to be still running
+   * @param isStandalone whether this is a standalone node's broker, which is unfenced at once
+   */
+  public record Mode(Set<Integer> silentBrokers, boolean previousIsAlive, boolean isStandalone) {
+    public static final Mode STANDALONE = new Mode(Set.of(), false, true);
+
+    /** A cluster in which no broker is silent, and the previous incarnation is not alive. */
+    public static final Mode CLUSTER = new Mode(Set.of(), false, false);
+
+    public Mode {
+      silentBrokers = Set.copyOf(silentBrokers);
+    }
+  }
+
+  /** Creates the registration of a standalone node's broker, which is unfenced at once. */
+  public static RegisterBroker standalone(Identity identity) {
+    return new RegisterBroker(identity, StorageReport.of(Files.AS_LEFT), Mode.STANDALONE);
   }
 
   @Override
@@ -137,63 +132,71 @@ public record RegisterBroker(
   /**
    * Registers the broker. The same incarnation keeps its epoch, and a new incarnation gets a higher
    * one.
+   *
    * @throws DuplicateBrokerRegistrationException if another broker with this ID is alive, or
-   * another broker has one of the directories
+   *     another broker has one of the directories
    * @throws InvalidRequestException if the directories' IDs are invalid
    * @throws org.apache.kafka.common.errors.UnsupportedVersionException if the broker does not
-   * support the cluster's features
+   *     support the cluster's features
    */
   @Override
   public Decision<Registered> decide(ClusterImage image, long nowMs) {
-    BrokerImage before = image.brokers().get(id);
-    boolean again = before != null && before.incarnation().equals(incarnation);
-    if (before != null && !again && earlierIsAlive) {
+    BrokerImage before = image.brokers().get(identity.id());
+    boolean again = before != null && before.incarnation().equals(identity.incarnation());
+    if (before != null && !again && mode.previousIsAlive()) {
       throw new DuplicateBrokerRegistrationException(
           "Another broker is registered with that broker id.");
     }
     checkDirectories(image);
-    FeatureLevels.checkSupport("broker", image.features(), features);
+    FeatureLevels.checkSupport("broker", image.features(), identity.features());
     BrokerImage broker =
         new BrokerImage(
-            id,
+            identity.id(),
             epoch(image, before),
-            incarnation,
-            rack,
-            endpoints,
-            directories,
+            identity.incarnation(),
+            identity.rack(),
+            identity.endpoints(),
+            identity.directories(),
             former(image, before),
-            features,
-            !alone && (before == null || !again || before.fenced()),
+            identity.features(),
+            !mode.isStandalone() && (before == null || !again || before.fenced()),
             before != null && again && before.inControlledShutdown(),
             before != null && again && before.hangs(),
             before == null ? List.of() : those(before.cordoned()),
             before == null ? List.of() : those(before.full()));
-    Cause start = Cause.of(isFirstStart(before) ? Cause.Type.FIRST_START : restart(), id);
+    Cause start =
+        Cause.of(isFirstStart(before) ? Cause.Type.FIRST_START : restart(), identity.id());
     List<MetadataRecord> records = new ArrayList<>();
     if (!broker.equals(before)) {
       records.add(new MetadataRecord.BrokerRegistered(broker, start));
     }
-    if (!alone) {
+    if (!mode.isStandalone()) {
       records.addAll(ClusterDefaults.ofBrokers(image.apply(records)));
     }
-    if (before == null && !alone && !image.topics().isEmpty() && ReleaseLevels.hasBalancer(image)) {
-      image.balancer().marking(new Mark(Mark.Kind.FILLING, id), true).forEach(records::add);
+    if (before == null
+        && !mode.isStandalone()
+        && !image.topics().isEmpty()
+        && ReleaseLevels.hasBalancer(image)) {
+      image
+          .balancer()
+          .marking(new Mark(Mark.Kind.FILLING, identity.id()), true)
+          .forEach(records::add);
     }
     if (!again) {
       Elections elections = new Elections(image.apply(records));
       Set<Uuid> restored = restored(before);
       records.addAll(
-          alone
-              ? elections.leadingAnew(id)
+          mode.isStandalone()
+              ? elections.leadingAnew(identity.id())
               : elections.afterRestart(
                   new Elections.Restart(
                       start,
-                      directories,
+                      identity.directories(),
                       directory -> isOld(directory) && !restored.contains(directory),
-                      files != Files.AS_LEFT,
-                      unflushed,
-                      unheard)));
-      records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
+                      storage.files() != Files.AS_LEFT,
+                      storage.unflushed(),
+                      mode.silentBrokers())));
+      records.addAll(RebootstrappedBrokers.withoutHope(image, identity.id(), image.apply(records)));
     }
     return new Decision<>(records, new Registered(broker.epoch()));
   }
@@ -207,7 +210,7 @@ public record RegisterBroker(
   }
 
   private Cause.Type restart() {
-    return switch (files) {
+    return switch (storage.files()) {
       case AS_LEFT -> Cause.Type.RESTART;
       case CRASHED -> Cause.Type.CRASH;
       case OLD -> Cause.Type.OLD_FILES;
@@ -229,18 +232,19 @@ public record RegisterBroker(
     boolean isAnyCorrupt = false;
     for (TopicImage topic : image.topics().values()) {
       for (PartitionImage partition : topic.partitions().values()) {
-        named.add(partition.directoryOf(id));
-        isAnyCorrupt |= partition.needsRepair(id);
+        named.add(partition.directoryOf(identity.id()));
+        isAnyCorrupt |= partition.needsRepair(identity.id());
       }
     }
     boolean isAnyMissing =
         isAnyCorrupt
             || named.stream()
-                .anyMatch(
-                    each -> !each.equals(PartitionImage.UNASSIGNED) && !directories.contains(each));
+                .anyMatch(each ->
+                    !each.equals(PartitionImage.UNASSIGNED)
+                        && !identity.directories().contains(each));
     List<FormerDirectory> all = new ArrayList<>();
     epochs.forEach((each, epoch) -> {
-      if (isAnyMissing || !directories.contains(each)) {
+      if (isAnyMissing || !identity.directories().contains(each)) {
         all.add(new FormerDirectory(each, epoch));
       }
     });
@@ -258,10 +262,10 @@ public record RegisterBroker(
     if (before != null) {
       before.former().forEach(each -> epochs.put(each.id(), each.epoch()));
       before.directories().stream()
-          .filter(each -> !directories.contains(each))
+          .filter(each -> !identity.directories().contains(each))
           .forEach(each -> epochs.put(each, before.epoch()));
     }
-    Map<Uuid, Long> sorted = new TreeMap<>(old);
+    Map<Uuid, Long> sorted = new TreeMap<>(storage.old());
     sorted.forEach((each, epoch) -> {
       // If no broker has used a directory, an operator has put its files there.
       if (epoch >= 0) {
@@ -276,11 +280,11 @@ public record RegisterBroker(
    * until a heartbeat says otherwise.
    */
   private List<Uuid> those(List<Uuid> some) {
-    return some.stream().filter(directories::contains).toList();
+    return some.stream().filter(identity.directories()::contains).toList();
   }
 
   private boolean isOld(Uuid directory) {
-    return files == Files.OLD || old.containsKey(directory);
+    return storage.files() == Files.OLD || storage.old().containsKey(directory);
   }
 
   /**
@@ -292,36 +296,37 @@ public record RegisterBroker(
         ? Set.of()
         : before.former().stream()
             .filter(each -> !before.directories().contains(each.id()))
-            .filter(each -> Long.valueOf(each.epoch()).equals(old.get(each.id())))
+            .filter(each -> Long.valueOf(each.epoch()).equals(storage.old().get(each.id())))
             .map(FormerDirectory::id)
             .collect(Collectors.toSet());
   }
 
   private void checkDirectories(ClusterImage image) {
-    Set<Uuid> own = new HashSet<>(directories);
-    if (own.size() < directories.size()) {
+    Set<Uuid> own = new HashSet<>(identity.directories());
+    if (own.size() < identity.directories().size()) {
       throw new InvalidRequestException("Duplicate directory ID in request");
     }
     if (own.stream().anyMatch(Uuid.RESERVED::contains)) {
       throw new InvalidRequestException("Reserved directory ID in request");
     }
     for (BrokerImage other : image.brokers().values()) {
-      if (other.id() != id && other.directories().stream().anyMatch(own::contains)) {
+      if (other.id() != identity.id() && other.directories().stream().anyMatch(own::contains)) {
         throw new DuplicateBrokerRegistrationException(
             "Broker %s is already registered with one of the directories of broker %s"
-                .formatted(other.id(), id));
+                .formatted(other.id(), identity.id()));
       }
     }
   }
 
   private long epoch(ClusterImage image, @Nullable BrokerImage before) {
-    return before != null && before.incarnation().equals(incarnation)
+    return before != null && before.incarnation().equals(identity.incarnation())
         ? before.epoch()
         : Math.max(image.lastBrokerEpoch(), image.version()) + 1;
   }
 
   /**
    * The response to a successful broker registration.
+   *
    * @param epoch the broker epoch, which identifies this registration in the broker's requests
    */
   public record Registered(long epoch) {}

@@ -154,18 +154,11 @@ class BrokerCommandsTest {
     Map<String, Set<Uuid>> known = Map.of("none", Set.of(), "it", Set.of(Partitions.TOPIC));
     RegisterBroker command =
         new RegisterBroker(
-            1,
-            new Uuid(2, 9),
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            List.of(),
-            files,
-            Map.of(),
-            Optional.ofNullable(known.get(unflushed)),
-            Set.of(),
-            false,
-            false);
+            new RegisterBroker.Identity(
+                1, new Uuid(2, 9), Optional.empty(), List.of(), List.of(), List.of()),
+            new RegisterBroker.StorageReport(
+                files, Map.of(), Optional.ofNullable(known.get(unflushed))),
+            RegisterBroker.Mode.CLUSTER);
     assertThat(Partitions.show(image.apply(command.decide(image, 0).records()))).isEqualTo(after);
   }
 
@@ -211,18 +204,16 @@ class BrokerCommandsTest {
       ClusterImage image, Uuid directory, long used, RegisterBroker.Files files) {
     Decision<Registered> joined =
         new RegisterBroker(
-                1,
-                new Uuid(2, 100 + image.lastBrokerEpoch()),
-                Optional.empty(),
-                List.of(),
-                List.of(directory),
-                List.of(),
-                files,
-                Map.of(directory, used),
-                Optional.of(Set.of()),
-                Set.of(),
-                false,
-                false)
+                new RegisterBroker.Identity(
+                    1,
+                    new Uuid(2, 100 + image.lastBrokerEpoch()),
+                    Optional.empty(),
+                    List.of(),
+                    List.of(directory),
+                    List.of()),
+                new RegisterBroker.StorageReport(
+                    files, Map.of(directory, used), Optional.of(Set.of())),
+                RegisterBroker.Mode.CLUSTER)
             .decide(image, 0);
     ClusterImage next = image.apply(joined.records());
     long epoch = joined.response().epoch();
@@ -233,7 +224,9 @@ class BrokerCommandsTest {
   void inAClusterOfOneABrokerLeadsAnewAtOnce() {
     ClusterImage image = Partitions.cluster("aaaa", "1 isr 1 led by 1", Map.of());
     RegisterBroker command =
-        new RegisterBroker(1, new Uuid(2, 9), Optional.empty(), List.of(), List.of());
+        RegisterBroker.standalone(
+            new RegisterBroker.Identity(
+                1, new Uuid(2, 9), Optional.empty(), List.of(), List.of(), List.of()));
     ClusterImage next = image.apply(command.decide(image, 0).records());
     assertThat(next.broker(1).orElseThrow().isActive()).isTrue();
     assertThat(Partitions.show(next)).isEqualTo("1 isr 1 led by 1");
@@ -336,22 +329,16 @@ class BrokerCommandsTest {
   private static RegisterBroker joining(
       int id, long incarnation, boolean earlierIsAlive, List<Uuid> directories) {
     return new RegisterBroker(
-        id,
-        new Uuid(2, incarnation),
-        Optional.empty(),
-        List.of(),
-        directories,
-        List.of(),
-        RegisterBroker.Files.AS_LEFT,
-        Map.of(),
-        Optional.empty(),
-        Set.of(),
-        earlierIsAlive,
-        false);
+        new RegisterBroker.Identity(
+            id, new Uuid(2, incarnation), Optional.empty(), List.of(), directories, List.of()),
+        RegisterBroker.StorageReport.of(RegisterBroker.Files.AS_LEFT),
+        new RegisterBroker.Mode(Set.of(), earlierIsAlive, false));
   }
 
   private static Decision<Registered> register(ClusterImage image, Uuid incarnation) {
-    return new RegisterBroker(3, incarnation, Optional.of("r"), List.of(), List.of())
+    return RegisterBroker.standalone(
+            new RegisterBroker.Identity(
+                3, incarnation, Optional.of("r"), List.of(), List.of(), List.of()))
         .decide(image, 0);
   }
 }

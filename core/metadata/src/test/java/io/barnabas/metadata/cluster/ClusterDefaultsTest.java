@@ -9,7 +9,6 @@ import io.barnabas.metadata.Partitions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -20,18 +19,15 @@ class ClusterDefaultsTest {
   private static ClusterImage with(ClusterImage image, int broker) {
     RegisterBroker command =
         new RegisterBroker(
-            broker,
-            new Uuid(broker, broker),
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            List.of(),
-            RegisterBroker.Files.AS_LEFT,
-            Map.of(),
-            Optional.empty(),
-            Set.of(),
-            false,
-            false);
+            new RegisterBroker.Identity(
+                broker,
+                new Uuid(broker, broker),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of()),
+            RegisterBroker.StorageReport.of(RegisterBroker.Files.AS_LEFT),
+            RegisterBroker.Mode.CLUSTER);
     return image.apply(command.decide(image, 0).records());
   }
 

@@ -70,18 +70,15 @@ class RebootstrappedBrokersTest {
   private static ClusterImage start(ClusterImage image, int broker, Files files, int directory) {
     RegisterBroker registration =
         new RegisterBroker(
-            broker,
-            new Uuid(9, broker),
-            Optional.empty(),
-            List.of(),
-            List.of(directory(directory)),
-            List.of(),
-            files,
-            Map.of(),
-            Optional.of(Set.of()),
-            Set.of(),
-            false,
-            false);
+            new RegisterBroker.Identity(
+                broker,
+                new Uuid(9, broker),
+                Optional.empty(),
+                List.of(),
+                List.of(directory(directory)),
+                List.of()),
+            new RegisterBroker.StorageReport(files, Map.of(), Optional.of(Set.of())),
+            RegisterBroker.Mode.CLUSTER);
     Decision<RegisterBroker.Registered> registered = registration.decide(image, 0);
     ClusterImage member = image.apply(registered.records());
     BrokerHeartbeat heartbeat =

@@ -84,18 +84,16 @@ class DamagedReplicasTest {
   private static ClusterImage register(ClusterImage image, int broker) {
     return image.apply(
         new RegisterBroker(
-                broker,
-                new Uuid(9, 9),
-                Optional.empty(),
-                List.of(),
-                HERE.stream().toList(),
-                List.of(),
-                RegisterBroker.Files.AS_LEFT,
-                Map.of(),
-                Optional.of(Set.of()),
-                Set.of(),
-                false,
-                false)
+                new RegisterBroker.Identity(
+                    broker,
+                    new Uuid(9, 9),
+                    Optional.empty(),
+                    List.of(),
+                    HERE.stream().toList(),
+                    List.of()),
+                new RegisterBroker.StorageReport(
+                    RegisterBroker.Files.AS_LEFT, Map.of(), Optional.of(Set.of())),
+                RegisterBroker.Mode.CLUSTER)
             .decide(image, 0)
             .records());
   }

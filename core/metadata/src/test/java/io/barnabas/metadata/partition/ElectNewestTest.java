@@ -145,17 +145,10 @@ class ElectNewestTest {
 
   private static RegisterBroker register(Uuid directory) {
     return new RegisterBroker(
-        1,
-        new Uuid(9, 9),
-        Optional.empty(),
-        List.of(),
-        List.of(directory),
-        List.of(),
-        RegisterBroker.Files.CRASHED,
-        Map.of(),
-        Optional.of(Set.of()),
-        Set.of(),
-        false,
-        false);
+        new RegisterBroker.Identity(
+            1, new Uuid(9, 9), Optional.empty(), List.of(), List.of(directory), List.of()),
+        new RegisterBroker.StorageReport(
+            RegisterBroker.Files.CRASHED, Map.of(), Optional.of(Set.of())),
+        RegisterBroker.Mode.CLUSTER);
   }
 }

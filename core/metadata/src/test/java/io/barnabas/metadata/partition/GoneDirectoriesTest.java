@@ -33,18 +33,16 @@ class GoneDirectoriesTest {
   private void comes(Map<Uuid, Long> old, Uuid... directories) {
     Decision<Registered> joined =
         new RegisterBroker(
-                1,
-                new Uuid(2, 100 + image.lastBrokerEpoch()),
-                Optional.empty(),
-                List.of(),
-                List.of(directories),
-                List.of(),
-                RegisterBroker.Files.AS_LEFT,
-                old,
-                Optional.of(Set.of()),
-                Set.of(),
-                false,
-                false)
+                new RegisterBroker.Identity(
+                    1,
+                    new Uuid(2, 100 + image.lastBrokerEpoch()),
+                    Optional.empty(),
+                    List.of(),
+                    List.of(directories),
+                    List.of()),
+                new RegisterBroker.StorageReport(
+                    RegisterBroker.Files.AS_LEFT, old, Optional.of(Set.of())),
+                RegisterBroker.Mode.CLUSTER)
             .decide(image, 0);
     image = image.apply(joined.records());
     beats();

@@ -42,18 +42,16 @@ class LastResortElectionsTest {
   private void returnFromCrash(int broker) {
     RegisterBroker registration =
         new RegisterBroker(
-            broker,
-            new Uuid(9, broker),
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            Features.supported(),
-            RegisterBroker.Files.CRASHED,
-            Map.of(),
-            Optional.of(Set.of()),
-            Set.of(),
-            false,
-            false);
+            new RegisterBroker.Identity(
+                broker,
+                new Uuid(9, broker),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                Features.supported()),
+            new RegisterBroker.StorageReport(
+                RegisterBroker.Files.CRASHED, Map.of(), Optional.of(Set.of())),
+            RegisterBroker.Mode.CLUSTER);
     image = image.apply(registration.decide(image, 0).records());
     long epoch = image.broker(broker).orElseThrow().epoch();
     BrokerHeartbeat heartbeat =

@@ -77,18 +77,16 @@ class ReplicaHealthTest {
   private void restart(int broker, Set<Integer> unheard) {
     apply(
         new RegisterBroker(
-                broker,
-                new Uuid(9, broker),
-                Optional.empty(),
-                List.of(),
-                List.of(),
-                Features.supported(),
-                RegisterBroker.Files.CRASHED,
-                Map.of(),
-                Optional.of(Set.of()),
-                unheard,
-                false,
-                false)
+                new RegisterBroker.Identity(
+                    broker,
+                    new Uuid(9, broker),
+                    Optional.empty(),
+                    List.of(),
+                    List.of(),
+                    Features.supported()),
+                new RegisterBroker.StorageReport(
+                    RegisterBroker.Files.CRASHED, Map.of(), Optional.of(Set.of())),
+                new RegisterBroker.Mode(unheard, false, false))
             .decide(image, 0)
             .records());
   }

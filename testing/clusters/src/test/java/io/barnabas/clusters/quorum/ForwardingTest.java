@@ -211,8 +211,14 @@ class ForwardingTest {
             .join();
         active
             .submit(
-                new RegisterBroker(
-                    id, new Uuid(2, id), Optional.empty(), List.of(endpoint(id)), List.of()))
+                RegisterBroker.standalone(
+                    new RegisterBroker.Identity(
+                        id,
+                        new Uuid(2, id),
+                        Optional.empty(),
+                        List.of(endpoint(id)),
+                        List.of(),
+                        List.of())))
             .join();
       }
       long version = active.image().version();

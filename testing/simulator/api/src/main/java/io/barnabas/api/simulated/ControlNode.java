@@ -107,7 +107,10 @@ public final class ControlNode {
                 settings::topicDefaults,
                 ReplicaLinks.none())) {
       controller
-          .submit(new RegisterBroker(1, new Uuid(1, 1), Optional.empty(), List.of(), List.of()))
+          .submit(
+              RegisterBroker.standalone(
+                  new RegisterBroker.Identity(
+                      1, new Uuid(1, 1), Optional.empty(), List.of(), List.of(), List.of())))
           .join();
       body.run(new ControlNode(world, settings, controller, replicas));
     }
