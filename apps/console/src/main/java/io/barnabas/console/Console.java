@@ -111,7 +111,7 @@ public final class Console implements AutoCloseable {
   }
 
   private static void respondToOthers(Request request, Reply reply) throws IOException {
-    reply.text(
+    reply.sendText(
         Reply.NOT_FOUND,
         "This address serves only the console. Metrics and health are at http.listener.\n");
   }

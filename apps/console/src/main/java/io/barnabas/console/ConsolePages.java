@@ -35,7 +35,7 @@ public final class ConsolePages implements HttpServer.Pages, AutoCloseable {
     RequestHead head = request.head();
     if (head.path().startsWith("/api/")
         || head.path().startsWith("/static/")
-        || (head.path().equals("/") && head.mentions("accept", "text/html"))) {
+        || (head.path().equals("/") && head.headerContains("accept", "text/html"))) {
       console().respond(request, reply);
     } else {
       others.respond(request, reply);

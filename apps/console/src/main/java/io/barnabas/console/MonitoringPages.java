@@ -57,10 +57,10 @@ final class MonitoringPages implements HttpServer.Pages {
   @Override
   public void respond(Request request, Reply reply) throws IOException {
     RequestHead head = request.head();
-    if (!head.isReading()) {
-      reply.text(Reply.METHOD_NOT_ALLOWED, "Only GET and HEAD are served here.\n");
+    if (!head.isGetOrHead()) {
+      reply.sendText(Reply.METHOD_NOT_ALLOWED, "Only GET and HEAD are served here.\n");
     } else if (!hostNames.test(head.hostName()) && head.hasPublicHostName()) {
-      reply.text(
+      reply.sendText(
           Reply.MISDIRECTED,
           "This listener is on a loopback address. Use localhost or the address as the host.\n");
     } else {
@@ -70,25 +70,26 @@ final class MonitoringPages implements HttpServer.Pages {
 
   private void respond(String path, InetAddress peer, Reply reply) throws IOException {
     switch (path) {
-      case "/" -> reply.text(Reply.OK, CONTENTS);
-      case "/live" -> reply.text(Reply.OK, "The process works.\n");
+      case "/" -> reply.sendText(Reply.OK, CONTENTS);
+      case "/live" -> reply.sendText(Reply.OK, "The process works.\n");
       case "/ready" -> probe(health.obstacle(), health.readiness(), reply);
       case "/in-sync" ->
           probe(health.syncObstacle(), "The node serves clients, and has caught up.", reply);
       case "/status" ->
-          reply.whole(Reply.OK, Reply.JSON, (Json.of(health.status()) + "\n").getBytes(UTF_8));
+          reply.sendWhole(Reply.OK, Reply.JSON, (Json.of(health.status()) + "\n").getBytes(UTF_8));
       case "/metrics" -> {
-        if (!scrapes.run(peer.getHostAddress(), reply, () -> reply.parts(METRICS, metrics))) {
-          reply.text(Reply.UNAVAILABLE, "Too many scrapes are running. Try again.\n");
+        if (!scrapes.run(peer.getHostAddress(), reply, () -> reply.sendChunked(METRICS, metrics))) {
+          reply.sendText(Reply.UNAVAILABLE, "Too many scrapes are running. Try again.\n");
         }
       }
-      default -> reply.text(Reply.NOT_FOUND, "There is no such page. These exist:\n" + CONTENTS);
+      default ->
+          reply.sendText(Reply.NOT_FOUND, "There is no such page. These exist:\n" + CONTENTS);
     }
   }
 
   private static void probe(Optional<String> obstacle, String otherwise, Reply reply)
       throws IOException {
-    reply.text(
+    reply.sendText(
         obstacle.isPresent() ? Reply.UNAVAILABLE : Reply.OK, obstacle.orElse(otherwise) + "\n");
   }
 }

@@ -14,6 +14,7 @@ public final class AccessChecks {
 
   /**
    * Checks that the client's ACLs allow an operation on a topic that its request names.
+   *
    * @throws TopicAuthorizationException if they do not
    */
   public static void require(Access access, AclOperation operation, String topic) {
@@ -32,7 +33,8 @@ public final class AccessChecks {
    * which can name files and internal addresses.
    */
   public static boolean showsCluster(Access access) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    return access.allowsInListing(
+        AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }
 
   /**
@@ -40,6 +42,6 @@ public final class AccessChecks {
    * topic's name.
    */
   public static boolean showsTopic(Access access, String topic) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+    return access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }
 }

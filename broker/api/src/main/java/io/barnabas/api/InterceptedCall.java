@@ -13,7 +13,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Wraps a call so that an interceptor can inspect or change the response.
  *
  * @param completing receives the response from {@link #respond}, and must send it
- * @param completingHere receives the response from {@link #respondHere}, and must send it
+ * @param completingHere receives the response from {@link #respondOnCurrentThread}, and must send
+ *     it
  * @param waiting is told the nanoseconds for which the handler has waited
  */
 public record InterceptedCall(
@@ -23,21 +24,21 @@ public record InterceptedCall(
     LongConsumer waiting)
     implements Call {
   public InterceptedCall(Call call, Consumer<ApiMessage> completing) {
-    this(call, completing, completing, call::waited);
+    this(call, completing, completing, call::recordRemoteWait);
   }
 
   /** Wraps a call only to observe how long its handler waits. The response passes unchanged. */
   public static InterceptedCall observingWaits(Call call, LongConsumer waiting) {
-    return new InterceptedCall(call, call::respond, call::respondHere, waiting);
+    return new InterceptedCall(call, call::respond, call::respondOnCurrentThread, waiting);
   }
 
   @Override
-  public void respondHere(ApiMessage response) {
+  public void respondOnCurrentThread(ApiMessage response) {
     completingHere.accept(response);
   }
 
   @Override
-  public void waited(long nanos) {
+  public void recordRemoteWait(long nanos) {
     waiting.accept(nanos);
   }
 
@@ -67,13 +68,13 @@ public record InterceptedCall(
   }
 
   @Override
-  public void holdUntil(CompletionStage<?> done) {
-    call.holdUntil(done);
+  public void pauseReadingUntil(CompletionStage<?> done) {
+    call.pauseReadingUntil(done);
   }
 
   @Override
-  public void holdFor(long nanos) {
-    call.holdFor(nanos);
+  public void pauseReadingFor(long nanos) {
+    call.pauseReadingFor(nanos);
   }
 
   @Override
@@ -82,13 +83,13 @@ public record InterceptedCall(
   }
 
   @Override
-  public void afterBurst(Runnable action) {
-    call.afterBurst(action);
+  public void runAfterProduceBurst(Runnable action) {
+    call.runAfterProduceBurst(action);
   }
 
   @Override
-  public void awaitsFollowers() {
-    call.awaitsFollowers();
+  public void markAwaitingReplication() {
+    call.markAwaitingReplication();
   }
 
   @Override

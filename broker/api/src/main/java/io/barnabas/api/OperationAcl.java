@@ -10,6 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The ACL on the cluster that a principal needs to send an {@link Operation}. As for Kafka's APIs,
  * the handler additionally checks the topics and groups that a request names, and omits forbidden
  * ones from lists.
+ *
  * @param refusal the error message for a principal without the ACL
  */
 public record OperationAcl(Optional<AclOperation> needed, String refusal) {
@@ -34,7 +35,7 @@ public record OperationAcl(Optional<AclOperation> needed, String refusal) {
    */
   public void check(Access access) {
     if (!(equals(NODES)
-        ? access.allowsAsNode()
+        ? access.allowsClusterAction()
         : needed.stream().allMatch(access::allowsOnCluster))) {
       throw new ClusterAuthorizationException(refusal);
     }

@@ -57,7 +57,8 @@ public final class TaskReports {
       BackgroundTask task, TaskStatus.Failure failure, Access access) {
     boolean isOfHiddenGroup =
         task.subjectsAreGroups()
-            && !access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, failure.subject());
+            && !access.allowsInListing(
+                AclOperation.DESCRIBE, ResourceType.GROUP, failure.subject());
     return new TasksReport.Failure(
         isOfHiddenGroup ? HIDDEN : hideForbiddenTopics(failure.subject(), access),
         isOfHiddenGroup

@@ -169,7 +169,8 @@ public final class DiagnosticsFeature implements Feature {
   }
 
   private List<OverriddenSetting> overriddenSettings(Access access, ClusterImage image) {
-    if (!access.shows(AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+    if (!access.allowsInListing(
+        AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
       return List.of();
     }
     return settings.overridden(image).stream()

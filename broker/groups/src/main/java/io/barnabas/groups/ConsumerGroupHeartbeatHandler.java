@@ -94,7 +94,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
                                 image,
                                 matches,
                                 isVisible),
-                            call.client().user())));
+                            call.client().heapLimitKey())));
     groups.respond(
         call,
         submitted.thenCompose(Submitted::response),

@@ -78,7 +78,7 @@ final class CoordinatorCheck {
     long beganNanos = world.clock().nanoTime();
     Set<TopicIdPartition> confirmed =
         hasOthers ? byQuorum(led).orElseGet(() -> byReplicas(led)) : led.keySet();
-    call.waited(world.clock().nanoTime() - beganNanos);
+    call.recordRemoteWait(world.clock().nanoTime() - beganNanos);
     return group -> confirmed.contains(partitionOf(group, topic));
   }
 

@@ -29,7 +29,11 @@ public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
       Function<A, ApiMessage> response,
       Function<Errors, ApiMessage> refusal) {
     if (AccessChecks.allowsGroup(call, operation, group)) {
-      respond(call, coordinator.submit(group, command, call.client().user()), response, refusal);
+      respond(
+          call,
+          coordinator.submit(group, command, call.client().heapLimitKey()),
+          response,
+          refusal);
     } else {
       call.respond(refusal.apply(Errors.GROUP_AUTHORIZATION_FAILED));
     }

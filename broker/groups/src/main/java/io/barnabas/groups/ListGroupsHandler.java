@@ -35,11 +35,13 @@ final class ListGroupsHandler extends Handler<ListGroupsRequestData> {
           .readAll(state -> GroupReads.list(state, request.statesFilter(), request.typesFilter()))
           .forEach(response.groups()::addAll);
       Access access = call.access();
-      if (!access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      if (!access.allowsInListing(
+          AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
         response
             .groups()
-            .removeIf(
-                group -> !access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()));
+            .removeIf(group ->
+                !access.allowsInListing(
+                    AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()));
       }
     } catch (ApiException e) {
       response = new ListGroupsResponseData().setErrorCode(Errors.forException(e).code());

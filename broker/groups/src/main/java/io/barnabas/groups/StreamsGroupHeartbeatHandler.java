@@ -64,7 +64,7 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
         call,
         groups
             .coordinator()
-            .<StreamsResult>submit(request.groupId(), command, call.client().user())
+            .<StreamsResult>submit(request.groupId(), command, call.client().heapLimitKey())
             .thenApply(result -> topics.create(request.groupId(), result, call)),
         response -> response.setTopologyDescriptionRequired(asks && runsTopology(response)),
         error -> StreamsResult.refusal(error, error.message()).response());

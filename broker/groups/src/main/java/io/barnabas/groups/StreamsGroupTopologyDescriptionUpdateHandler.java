@@ -46,7 +46,7 @@ final class StreamsGroupTopologyDescriptionUpdateHandler
         call,
         groups
             .coordinator()
-            .<ApiError>submit(request.groupId(), command, call.client().user())
+            .<ApiError>submit(request.groupId(), command, call.client().heapLimitKey())
             .thenApply(it -> response(it)),
         response -> response,
         error -> response(new ApiError(error)));

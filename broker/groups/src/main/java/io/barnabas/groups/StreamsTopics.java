@@ -69,7 +69,7 @@ final class StreamsTopics {
   }
 
   private static List<String> forbidden(List<InternalTopic> topics, Access access) {
-    return access.shows(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+    return access.allowsInListing(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
         ? List.of()
         : topics.stream()
             .map(InternalTopic::name)

@@ -155,9 +155,10 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
     return note.subject().isEmpty()
         || switch (note.kind()) {
           case PROMOTION, LATE_WRITE, TOPIC -> AccessChecks.showsTopic(access, note.subject());
-          case GROUP -> access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, note.subject());
+          case GROUP ->
+              access.allowsInListing(AclOperation.DESCRIBE, ResourceType.GROUP, note.subject());
           case QUOTA ->
-              access.shows(
+              access.allowsInListing(
                   AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
           case SOURCE, SETTING, ACL, USER -> true;
         };

@@ -42,7 +42,8 @@ final class QueueReports implements QueueStats {
   }
 
   private static boolean hidesSome(List<SharePartition> partitions, Access access) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+    return access.allowsInListing(
+            AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
         && !partitions.stream()
             .flatMap(each -> each.report().stream())
             .allMatch(each ->
@@ -50,7 +51,7 @@ final class QueueReports implements QueueStats {
   }
 
   private static boolean showsGroup(Access access, String group) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group);
+    return access.allowsInListing(AclOperation.DESCRIBE, ResourceType.GROUP, group);
   }
 
   CompletableFuture<QueuesReport> report(World world, QueuesQuery query, Access access) {
@@ -93,7 +94,7 @@ final class QueueReports implements QueueStats {
   private boolean lacksHeap(QueuesQuery query, Access access) {
     return query
         .group()
-        .filter(group -> access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
+        .filter(group -> access.allowsInListing(AclOperation.DESCRIBE, ResourceType.GROUP, group))
         .flatMap(group -> node.get().filter(parts -> parts.partitions().lacksHeap(group)))
         .isPresent();
   }

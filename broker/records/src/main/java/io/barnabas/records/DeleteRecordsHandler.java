@@ -56,7 +56,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
   @Override
   public void handle(DeleteRecordsRequestData request, Call call) {
     DeleteRecordsResponseData response = new DeleteRecordsResponseData();
-    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
+    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::recordRemoteWait);
     List<Deleting> deleting = new ArrayList<>();
     Countdown countdown =
         new Countdown(() -> {

@@ -39,7 +39,7 @@ final class DescribeProducersHandler extends Handler<DescribeProducersRequestDat
   @Override
   public void handle(DescribeProducersRequestData request, Call call) {
     DescribeProducersResponseData response = new DescribeProducersResponseData();
-    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
+    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::recordRemoteWait);
     Set<TopicPartition> described = new HashSet<>();
     for (TopicRequest topic : request.topics()) {
       List<PartitionResponse> partitions = new ArrayList<>(topic.partitionIndexes().size());

@@ -87,7 +87,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
     // A broker asks for many partitions at once, and asks again.
     boolean isConsumer = request.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID;
     ReplicaLookup lookup =
-        replicas.lookup(isConsumer && call.client().hasConnection(), call::waited);
+        replicas.lookup(isConsumer && call.client().hasConnection(), call::recordRemoteWait);
     List<CompletableFuture<?>> searches = new ArrayList<>();
     List<ListOffsetsTopicResponse> topics = new ArrayList<>(request.topics().size());
     for (ListOffsetsTopic topic : request.topics()) {

@@ -48,10 +48,11 @@ final class OffsetForLeaderEpochHandler extends Handler<OffsetForLeaderEpochRequ
   @Override
   public void handle(OffsetForLeaderEpochRequestData request, Call call) {
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
-    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
+    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::recordRemoteWait);
     boolean seesAll =
         call.access()
-            .shows(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+            .allowsInListing(
+                AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     for (OffsetForLeaderTopic topic : request.topics()) {
       List<EpochEndOffset> ends = new ArrayList<>(topic.partitions().size());
       boolean isVisible =

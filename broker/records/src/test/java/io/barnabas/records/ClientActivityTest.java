@@ -41,7 +41,10 @@ class ClientActivityTest {
   private TrackedClient send(DataNode node, int version, ApiMessage request) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     FakeCall call = new FakeCall(version);
-    TrackedClient row = table.track().received(call.client(), "app", api, world.clock().nanoTime());
+    TrackedClient row =
+        table
+            .newConnectionTracker()
+            .recordRequest(call.client(), "app", api, world.clock().nanoTime());
     call.noteIn(row);
     node.handler(api).handle(request, call);
     var _ = call.await(ApiMessage.class);
@@ -57,7 +60,7 @@ class ClientActivityTest {
     run(node -> {
       Uuid id = node.topic("t", 1, Map.of());
       send(node, DataNode.PRODUCE, Wire.produce(id, 0, batch("x")).setAcks((short) -1))
-          .responded(ApiKeys.PRODUCE, 0, 200_000_000, 0, 0);
+          .recordResponse(ApiKeys.PRODUCE, 0, 200_000_000, 0, 0);
       RequestTimes times = report().produceTimes().orElseThrow();
       assertThat(times.diskMs()).isGreaterThan(199);
       assertThat(times.replicasMs()).isLessThan(1);

@@ -146,7 +146,7 @@ class MeteredClientsTest {
           @Override
           public void handle(OffsetFetchRequestData request, Call call) {
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-            call.waited(TimeUnit.SECONDS.toNanos(1));
+            call.recordRemoteWait(TimeUnit.SECONDS.toNanos(1));
             call.respond(new OffsetFetchResponseData());
           }
         };

@@ -37,7 +37,8 @@ final class ChangedSettings {
     this.directories = directories;
     this.server = server;
     known = settings.atStart();
-    hosts = lifecycle.add("The names of hosts", new NamedHosts(world, server::limitArrivals));
+    hosts =
+        lifecycle.add("The names of hosts", new NamedHosts(world, server::setConnectionRateLimits));
     hosts.setLimits(ConnectionSettings.newConnectionLimits(known));
   }
 

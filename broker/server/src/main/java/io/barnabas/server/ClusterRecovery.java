@@ -150,7 +150,7 @@ public final class ClusterRecovery implements AutoCloseable {
       // The node had joined with an empty disk and has not received the metadata yet.
       throw nothing;
     }
-    List<Other> others = quorum.others().stream().map(ClusterRecovery::other).toList();
+    List<Other> others = quorum.probeOtherVoters().stream().map(ClusterRecovery::other).toList();
     if (others.isEmpty()) {
       throw new StartupException("This node is the only controller: it needs no others to start.");
     }
@@ -165,7 +165,7 @@ public final class ClusterRecovery implements AutoCloseable {
             settings.nodeId(),
             directory,
             quorum.lastEpoch(),
-            quorum.lastEntry(),
+            quorum.lastEntryIndex(),
             image.topics().size(),
             image.topics().values().stream().mapToInt(topic -> topic.partitions().size()).sum(),
             partitionsWithoutLocalReplica(image, settings.nodeId()),

@@ -63,11 +63,11 @@ final class NamedHosts implements AutoCloseable {
     monitor.lock();
     try {
       limits = next;
-      found.keySet().retainAll(next.ofHosts().mostOf().keySet());
+      found.keySet().retainAll(next.ofHosts().maxConnectionsByHost().keySet());
       missing.stream()
-          .filter(name -> !next.ofHosts().mostOf().containsKey(name))
+          .filter(name -> !next.ofHosts().maxConnectionsByHost().containsKey(name))
           .forEach(name -> world.tasks().of(ServerDeclarations.HOST_LOOKUPS).markNotDue(name));
-      missing.retainAll(next.ofHosts().mostOf().keySet());
+      missing.retainAll(next.ofHosts().maxConnectionsByHost().keySet());
       publishLimits();
       startResolverIfNeeded();
     } finally {
@@ -77,9 +77,9 @@ final class NamedHosts implements AutoCloseable {
 
   private void publishLimits() {
     ConnectionRateLimits.OfHosts given = limits.ofHosts();
-    Map<String, Integer> mostOf = new HashMap<>(given.mostOf());
+    Map<String, Integer> mostOf = new HashMap<>(given.maxConnectionsByHost());
     found.forEach((name, addresses) -> {
-      int most = given.mostOf().getOrDefault(name, given.most());
+      int most = given.maxConnectionsByHost().getOrDefault(name, given.maxConnections());
       // A limit configured for the literal address takes precedence over that of a name.
       addresses.forEach(address -> mostOf.putIfAbsent(address, most));
     });
@@ -88,7 +88,7 @@ final class NamedHosts implements AutoCloseable {
             limits.perSecond(),
             limits.ofListeners(),
             new ConnectionRateLimits.OfHosts(
-                given.most(), mostOf, given.perSecond(), given.perSecondOf())));
+                given.maxConnections(), mostOf, given.perSecond(), given.perSecondByHost())));
   }
 
   private void startResolverIfNeeded() {
@@ -100,7 +100,7 @@ final class NamedHosts implements AutoCloseable {
 
   /** Returns a host name from the limits that has not been looked up yet, if there is one. */
   private Optional<String> findUnresolvedName() {
-    return limits.ofHosts().mostOf().keySet().stream()
+    return limits.ofHosts().maxConnectionsByHost().keySet().stream()
         .filter(host -> !isAddress(host) && !found.containsKey(host) && !missing.contains(host))
         .findFirst();
   }

@@ -353,9 +353,9 @@ public final class Node implements AutoCloseable {
   private static void applyDiskHealth(Health disk, Replicas replicas, ClientServer server) {
     replicas.setDiskHung(disk.isHung());
     if (disk.isHung()) {
-      server.endStuck(new StuckAppends(replicas), "the disk holds its request up");
+      server.closeStuckConnections(new StuckAppends(replicas), "the disk holds its request up");
     } else {
-      server.forgetStuck();
+      server.resetStuckDetection();
     }
   }
 

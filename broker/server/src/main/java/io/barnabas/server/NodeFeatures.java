@@ -131,7 +131,7 @@ record NodeFeatures(
             schemas,
             diagnostics,
             new HistoryFeature(controller::history),
-            new ClientsFeature(world.clock(), nodeId, images, server.table()),
+            new ClientsFeature(world.clock(), nodeId, images, server.clientTable()),
             new BalancerFeature(world, live, controller, client, pipeline::topic),
             new BalancerReports(world.clock(), nodeId, live, controller, replicas::sizeBytes),
             new AuditFeature(world, settings, images, client, trail));

@@ -81,7 +81,7 @@ public final class Quorums implements QuorumFactory {
     if (world.disk().exists(initial)) {
       return openAfterTakeover(world, settings, identity, initial);
     }
-    boolean wasStandalone = world.disk().exists(standalone) && !RatisQuorum.isKnownIn(raft);
+    boolean wasStandalone = world.disk().exists(standalone) && !RatisQuorum.hasClusterFile(raft);
     if (!settings.cluster().hasQuorum()) {
       if (world.disk().exists(raft) && !wasStandalone) {
         throw clusterDataError(path);
@@ -91,7 +91,7 @@ public final class Quorums implements QuorumFactory {
     if (wasStandalone) {
       refuseIfRestored(world, path);
       refuseIfStrays(world, settings);
-    } else if (identity.clusterId().isPresent() && !RatisQuorum.isKnownIn(raft)) {
+    } else if (identity.clusterId().isPresent() && !RatisQuorum.hasClusterFile(raft)) {
       throw lostQuorumFilesError(path, identity.clusterId().get());
     }
     ExistingData data = existingData(world, settings, identity, wasStandalone, Set.of());
@@ -120,15 +120,18 @@ public final class Quorums implements QuorumFactory {
       throws IOException, StartupException {
     ClusterImage image =
         StoredMetadata.read(
-            world, identity.clusterId().orElseThrow(), SingleNodeQuorum.stored(world, initial));
+            world,
+            identity.clusterId().orElseThrow(),
+            SingleNodeQuorum.storedEntries(world, initial));
     if (settings.cluster().hasQuorum()) {
       var plan = new ExistingData.Plan(image.digest(), StoredMetadata.ofTakeover(image));
-      ExistingData data = existingData(world, settings, identity, false, Set.of()).with(plan);
+      ExistingData data =
+          existingData(world, settings, identity, false, Set.of()).withTakeoverPlan(plan);
       return openRaftQuorum(world, settings, identity, data, initial);
     }
     Path path = settings.metadataLogDir();
     if (!image.brokers().keySet().equals(Set.of(settings.nodeId()))
-        || RatisQuorum.isKnownIn(path.resolve(FOLDER))) {
+        || RatisQuorum.hasClusterFile(path.resolve(FOLDER))) {
       throw clusterDataError(path);
     }
     world.disk().rename(initial, path.resolve(STANDALONE_FOLDER));
@@ -199,7 +202,7 @@ public final class Quorums implements QuorumFactory {
                 StoredMetadata.ofStandaloneNode(
                     world,
                     identity.clusterId().orElseThrow(),
-                    SingleNodeQuorum.stored(world, path.resolve(STANDALONE_FOLDER))))
+                    SingleNodeQuorum.storedEntries(world, path.resolve(STANDALONE_FOLDER))))
             : Optional.empty();
     boolean restored = consumeRestoreMarker(world, path);
     return new ExistingData(

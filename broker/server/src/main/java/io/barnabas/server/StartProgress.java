@@ -132,7 +132,7 @@ final class StartProgress {
    */
   ClientServer startEarlyServer(BoundListeners listeners, Admission admission) {
     ConnectionLimits limits = ConnectionSettings.limits(settings);
-    return ClientServer.early(
+    return ClientServer.startWithEarlyHandlers(
         world, limits, listeners, settings.cluster().interBrokerListener(), admission, handlers());
   }
 

@@ -111,7 +111,7 @@ public final class StrayRecovery implements AutoCloseable {
     List<StrayPlan.Folder> folders = new ArrayList<>();
     boolean hasKafkas = false;
     for (Path directory : directories) {
-      StoredCopy.finish(disk, directory.resolve(METADATA));
+      StoredCopy.finishInterruptedInstall(disk, directory.resolve(METADATA));
       hasKafkas |= DirectoryIdentity.isWrittenByKafka(disk, directory);
       StrayFolders in = new StrayFolders(disk, directory);
       for (StoredPartition partition : in.listRegularFolders()) {
@@ -152,8 +152,8 @@ public final class StrayRecovery implements AutoCloseable {
   private Optional<ClusterImage> imageOfCluster() throws IOException, StartupException {
     for (Path directory : directories) {
       Path raft = directory.resolve(METADATA_OF_SEVERAL);
-      if (RatisQuorum.isKnownIn(raft)) {
-        Optional<StoredEntries> stored = RatisQuorum.storedIn(raft);
+      if (RatisQuorum.hasClusterFile(raft)) {
+        Optional<StoredEntries> stored = RatisQuorum.readStoredEntries(raft);
         if (stored.isEmpty() || node.clusterId().isEmpty() || isKafkas) {
           throw new StartupException(
               "%s has no metadata that knows its partitions: put the right %s in its place first."
@@ -294,7 +294,7 @@ public final class StrayRecovery implements AutoCloseable {
         return;
       }
       if (copies.size() > 1) {
-        best.stored().orElseThrow().takePlaceIn(disk, metadata);
+        best.stored().orElseThrow().installAsCurrentMetadata(disk, metadata);
       }
       if (!plan.topics().isEmpty()) {
         StoredMetadata.add(world, node, metadata, plan.topics());

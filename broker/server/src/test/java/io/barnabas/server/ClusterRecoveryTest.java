@@ -48,7 +48,7 @@ class ClusterRecoveryTest {
     }
 
     @Override
-    public void led(Leadership leadership) {}
+    public void onLeadershipChanged(Leadership leadership) {}
 
     @Override
     public void failed(IOException cause) {}

@@ -48,8 +48,8 @@ final class DescribeTransactionsHandler extends Handler<DescribeTransactionsRequ
               .orElseGet(() -> refusal(id, Errors.TRANSACTIONAL_ID_NOT_FOUND));
       described
           .topics()
-          .removeIf(
-              topic -> !access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
+          .removeIf(topic ->
+              !access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
       return described;
     } catch (ApiException e) {
       return refusal(id, Errors.forException(e));

@@ -83,7 +83,7 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
       Futures.respond(
           call,
           transactional.initialise(
-              transactionalId, request.transactionTimeoutMs(), has, call.client().user()),
+              transactionalId, request.transactionTimeoutMs(), has, call.client().heapLimitKey()),
           decided ->
               toResponse(decided.producer())
                   .setErrorCode(Transactions.forClient(decided.error(), knowsFenced).code()),
@@ -98,8 +98,9 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
           ? Errors.NONE
           : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
-    return access.shows(AclOperation.IDEMPOTENT_WRITE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
-            || access.allowsSome(AclOperation.WRITE, ResourceType.TOPIC)
+    return access.allowsInListing(
+                AclOperation.IDEMPOTENT_WRITE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+            || access.allowsOnAnyResource(AclOperation.WRITE, ResourceType.TOPIC)
         ? Errors.NONE
         : Errors.CLUSTER_AUTHORIZATION_FAILED;
   }

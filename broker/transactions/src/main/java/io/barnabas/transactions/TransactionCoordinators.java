@@ -54,7 +54,7 @@ public final class TransactionCoordinators
    * with a node's permissions.
    */
   static boolean isNode(Call call) {
-    return call.clientId().startsWith(CLIENT_ID) && call.access().mayBeNode();
+    return call.clientId().startsWith(CLIENT_ID) && call.access().hasClusterActionUnlogged();
   }
 
   @Override

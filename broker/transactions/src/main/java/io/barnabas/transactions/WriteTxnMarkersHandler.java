@@ -81,7 +81,8 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
   @Override
   public void handle(WriteTxnMarkersRequestData request, Call call) {
     boolean isAdministrator =
-        call.access().shows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+        call.access()
+            .allowsInListing(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     if (!isAdministrator && !call.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
       call.respond(
           new WriteTxnMarkersRequest.Builder(request)
@@ -93,7 +94,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
     long deadlineNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
     List<Known> hidden = hiddenTransactions(request, call);
-    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
+    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::recordRemoteWait);
     List<Writing> all = new ArrayList<>();
     Countdown countdown =
         new Countdown(() -> {
@@ -126,7 +127,8 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
   }
 
   static boolean isFromCoordinator(Call call) {
-    return call.clientId().startsWith(MarkerLink.CLIENT_ID) && call.access().mayBeNode();
+    return call.clientId().startsWith(MarkerLink.CLIENT_ID)
+        && call.access().hasClusterActionUnlogged();
   }
 
   /**
@@ -144,7 +146,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
       return known.of(producers).join().stream()
           .filter(each ->
               !call.access()
-                  .shows(
+                  .allowsInListing(
                       AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, each.transactionalId()))
           .toList();
     } catch (CompletionException e) {
@@ -154,7 +156,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
           String.valueOf(e.getCause()));
       return List.of();
     } finally {
-      call.waited(world.clock().nanoTime() - beganNanos);
+      call.recordRemoteWait(world.clock().nanoTime() - beganNanos);
     }
   }
 

@@ -62,6 +62,7 @@ final class CommittedState implements CommitListener {
   interface EventListener {
     /**
      * Receives the cluster events of one committed entry.
+     *
      * @param isOwn whether this process decided the entry
      */
     void happened(List<ClusterEvent> events, boolean isOwn);
@@ -232,6 +233,7 @@ final class CommittedState implements CommitListener {
    * Encodes the image and the history as a snapshot. This is refused after a failure: the image
    * lacks the entry that could not be applied, and a snapshot would replace that entry, which a
    * later release may be able to apply.
+   *
    * @throws IllegalStateException after a failure
    */
   @Override
@@ -244,7 +246,7 @@ final class CommittedState implements CommitListener {
   }
 
   @Override
-  public void led(Leadership newLeadership) {
+  public void onLeadershipChanged(Leadership newLeadership) {
     leadership = newLeadership;
     wake();
   }

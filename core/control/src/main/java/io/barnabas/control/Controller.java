@@ -73,8 +73,9 @@ public final class Controller implements AutoCloseable {
    * Starts a controller, which replays the metadata log and then accepts commands. The controller
    * closes the quorum, also if this method fails. Must run on a platform thread, because the quorum
    * may fsync files.
+   *
    * @param onFailure called once if the quorum fails permanently or a committed entry cannot be
-   * applied. The control thread calls it, so it must neither block nor close the controller
+   *     applied. The control thread calls it, so it must neither block nor close the controller
    * @throws IOException with a message for the operator
    */
   public static Controller start(
@@ -91,6 +92,7 @@ public final class Controller implements AutoCloseable {
     /**
      * Inspects the replayed metadata, and returns a function that yields extra records for the
      * first entry each time this controller becomes active. That function must not block.
+     *
      * @throws IOException if the node must not start with this metadata
      */
     Function<ClusterImage, List<MetadataRecord>> after(ClusterImage replayed) throws IOException;
@@ -173,13 +175,14 @@ public final class Controller implements AutoCloseable {
   /**
    * Submits a command. The control thread decides it, commits its records, notifies the listeners,
    * and completes the future, so callbacks must not block. This method never blocks.
+   *
    * @param timeoutMs the time limit to begin deciding the command and to learn its outcome; raised
-   * to at least a second
+   *     to at least a second
    * @return the response, or a failure with an {@link ApiException}. Nothing has changed after the
-   * command's own refusal, a {@link ThrottlingQuotaExceededException} (too many commands wait), a
-   * {@link KafkaStorageException} (the disk is full) or a {@link NotControllerException} (another
-   * node is active, or this one is stopping). The outcome is unknown after a {@link
-   * TimeoutException}
+   *     command's own refusal, a {@link ThrottlingQuotaExceededException} (too many commands wait),
+   *     a {@link KafkaStorageException} (the disk is full) or a {@link NotControllerException}
+   *     (another node is active, or this one is stopping). The outcome is unknown after a {@link
+   *     TimeoutException}
    */
   public <A> CompletableFuture<A> submit(Command<A> command, int timeoutMs) {
     long waitNanos = Math.max(LEAST_WAIT_MS, timeoutMs) * MILLISECOND_NANOS;
@@ -246,10 +249,10 @@ public final class Controller implements AutoCloseable {
 
   /**
    * Transfers the leadership of the quorum to another voter, if there is one; see {@link
-   * Quorum#handOver}.
+   * Quorum#transferLeadership}.
    */
   public boolean handOver() {
-    return quorum.handOver();
+    return quorum.transferLeadership();
   }
 
   /**

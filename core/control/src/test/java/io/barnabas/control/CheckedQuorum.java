@@ -41,8 +41,8 @@ final class CheckedQuorum implements Quorum {
           }
 
           @Override
-          public void led(Leadership leadership) {
-            listener.led(leadership);
+          public void onLeadershipChanged(Leadership leadership) {
+            listener.onLeadershipChanged(leadership);
           }
 
           @Override
@@ -83,8 +83,8 @@ final class CheckedQuorum implements Quorum {
   }
 
   @Override
-  public boolean handOver() {
-    return quorum.handOver();
+  public boolean transferLeadership() {
+    return quorum.transferLeadership();
   }
 
   @Override

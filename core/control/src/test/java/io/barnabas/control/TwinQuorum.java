@@ -61,7 +61,7 @@ final class TwinQuorum implements Quorum {
   @Override
   public void start(CommitListener newListener) {
     listener = newListener;
-    newListener.led(leadership());
+    newListener.onLeadershipChanged(leadership());
     world.threads().startVirtual("twin-quorum", this::run);
   }
 
@@ -268,7 +268,7 @@ final class TwinQuorum implements Quorum {
   }
 
   @Override
-  public boolean handOver() {
+  public boolean transferLeadership() {
     return false;
   }
 

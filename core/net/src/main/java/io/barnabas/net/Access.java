@@ -23,7 +23,7 @@ public interface Access {
    * Returns whether a resource that the client did not name may appear in a listing, such as that
    * of all topics. A denial is not the client's mistake, so it is not logged.
    */
-  default boolean shows(AclOperation operation, ResourceType type, String name) {
+  default boolean allowsInListing(AclOperation operation, ResourceType type, String name) {
     return allows(operation, type, name);
   }
 
@@ -39,7 +39,7 @@ public interface Access {
    * Returns whether the ACLs may allow the client the operation on at least one resource of the
    * given type.
    */
-  default boolean allowsSome(AclOperation operation, ResourceType type) {
+  default boolean allowsOnAnyResource(AclOperation operation, ResourceType type) {
     return allows(operation, type, ResourcePattern.WILDCARD_RESOURCE);
   }
 
@@ -47,7 +47,7 @@ public interface Access {
    * Returns whether the client has the ClusterAction permission, which requests between nodes need.
    * A denial is logged.
    */
-  default boolean allowsAsNode() {
+  default boolean allowsClusterAction() {
     return allowsOnCluster(AclOperation.CLUSTER_ACTION);
   }
 
@@ -55,8 +55,9 @@ public interface Access {
    * Returns whether the client has the ClusterAction permission and so may be another node. Used
    * for requests that ordinary clients send too, so a denial is not logged.
    */
-  default boolean mayBeNode() {
-    return shows(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  default boolean hasClusterActionUnlogged() {
+    return allowsInListing(
+        AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }
 
   default boolean allowsOnCluster(AclOperation operation) {

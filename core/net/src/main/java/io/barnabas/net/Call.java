@@ -38,7 +38,7 @@ public interface Call {
    * this call. If possible, the calling thread writes the response itself, which saves waking the
    * connection's writing thread.
    */
-  default void respondHere(ApiMessage response) {
+  default void respondOnCurrentThread(ApiMessage response) {
     respond(response);
   }
 
@@ -48,7 +48,7 @@ public interface Call {
    * handlers waits for a disk or a new leader, the action is delayed too. Only the handler's own
    * thread may call this, before the handler returns.
    */
-  default void afterBurst(Runnable action) {
+  default void runAfterProduceBurst(Runnable action) {
     action.run();
   }
 
@@ -57,7 +57,7 @@ public interface Call {
    * connection may let the next Produce requests accumulate. Only the handler's own thread may call
    * this, before the handler returns.
    */
-  default void awaitsFollowers() {}
+  default void markAwaitingReplication() {}
 
   /** Completes the call without sending a response, as a Produce request with acks=0 requires. */
   void respondNothing();
@@ -68,19 +68,19 @@ public interface Call {
    * another node has responded. Must be called before the handler returns. The stage must complete
    * in a bounded time, even if the client has disconnected.
    */
-  void holdUntil(CompletionStage<?> done);
+  void pauseReadingUntil(CompletionStage<?> done);
 
   /**
    * Throttles the client: stops reading from its connection for the given time, but still responds
    * to the requests already read. Any thread may call this before it responds.
    */
-  void holdFor(long nanos);
+  void pauseReadingFor(long nanos);
 
   /**
    * Reports, before the handler returns, how long the handler waited for other nodes. Waiting is
    * not work, so this time does not count against the client's quota.
    */
-  default void waited(long nanos) {}
+  default void recordRemoteWait(long nanos) {}
 
   /**
    * Closes the connection instead of responding.

@@ -8,13 +8,14 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Identifies the client at the other end of a connection.
+ *
  * @param connectionId unique for as long as the node runs
  * @param listenerName the listener that the client connected to, PLAINTEXT for example
  * @param remoteAddress the client's address; without a port if another node forwarded the request
  * @param principal the client's authenticated identity
  * @param software the client's library
  * @param browser if the client is the web console, the address of the browser on whose behalf it
- * acts. The address comes from the client id, so it is for display only and grants nothing
+ *     acts. The address comes from the client id, so it is for display only and grants nothing
  */
 public record Client(
     long connectionId,
@@ -76,16 +77,16 @@ public record Client(
    * Returns the key under which this client's use of the heap is limited: its principal, or its
    * host if it is anonymous.
    */
-  public String user() {
+  public String heapLimitKey() {
     return principal.equals(KafkaPrincipal.ANONYMOUS) ? "/" + host() : principal.toString();
   }
 
-  public Client as(KafkaPrincipal proved) {
+  public Client withPrincipal(KafkaPrincipal proved) {
     return new Client(
         connectionId, listenerName, localAddress, remoteAddress, proved, software, browser);
   }
 
-  public Client with(ClientSoftware named) {
+  public Client withSoftware(ClientSoftware named) {
     return new Client(
         connectionId, listenerName, localAddress, remoteAddress, principal, named, browser);
   }
@@ -94,7 +95,7 @@ public record Client(
    * Returns a copy with the browser address from the client id if that id is the web console's.
    * Otherwise returns this client unchanged.
    */
-  public Client named(String clientId) {
+  public Client withBrowserFromClientId(String clientId) {
     Matcher console = CONSOLE_ID.matcher(clientId);
     return console.matches()
         ? new Client(
@@ -112,7 +113,7 @@ public record Client(
    * Returns the client's host for log lines. For the web console, the browser's address is
    * appended.
    */
-  public String place() {
+  public String addressForLog() {
     return host() + browser.map(address -> " (console, for " + address + ")").orElse("");
   }
 }

@@ -9,27 +9,29 @@ public interface ClientActivity {
   ClientActivity NONE = new ClientActivity() {};
 
   /** Records that the client has appended this many bytes to a topic. */
-  default void produced(String topic, int bytes) {}
+  default void recordProduce(String topic, int bytes) {}
 
   /**
    * Records that a consumer has fetched from an existing partition.
+   *
    * @param isAtEnd whether there was nothing to read
    */
-  default void fetched(String topic, int partition, long offset, int bytes, boolean isAtEnd) {}
+  default void recordFetch(String topic, int partition, long offset, int bytes, boolean isAtEnd) {}
 
-  default void refused(RefusedRequest request) {}
+  default void recordRefusal(RefusedRequest request) {}
 
   /**
    * Records that the client was paused because it exceeded a quota.
+   *
    * @param quota the quota's name, such as producer_byte_rate
    */
-  default void throttled(String quota, double limit, long pauseNanos) {}
+  default void recordThrottle(String quota, double limit, long pauseNanos) {}
 
   /**
    * Returns true if the caller must time its current write and report the result to {@link
-   * #waited}. One write of a client is timed at any moment, so no long wait is missed.
+   * #recordWriteWait}. One write of a client is timed at any moment, so no long wait is missed.
    */
-  default boolean claimSample() {
+  default boolean tryClaimWriteSample() {
     return false;
   }
 
@@ -37,5 +39,5 @@ public interface ClientActivity {
    * Records how long a write waited for the leader's fsync, and how long it then waited for the
    * followers.
    */
-  default void waited(long diskNanos, long replicasNanos) {}
+  default void recordWriteWait(long diskNanos, long replicasNanos) {}
 }

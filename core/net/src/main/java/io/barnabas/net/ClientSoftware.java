@@ -29,11 +29,11 @@ public record ClientSoftware(String name, String version) {
     String name = request.clientSoftwareName();
     String version = request.clientSoftwareVersion();
     return WORD.matcher(name).matches() && WORD.matcher(version).matches()
-        ? Optional.of(new ClientSoftware(beginning(name), beginning(version)))
+        ? Optional.of(new ClientSoftware(truncate(name), truncate(version)))
         : Optional.empty();
   }
 
-  private static String beginning(String word) {
+  private static String truncate(String word) {
     return word.substring(0, Math.min(word.length(), MAX_CHARACTERS));
   }
 }

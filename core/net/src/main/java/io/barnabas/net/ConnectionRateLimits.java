@@ -11,10 +11,11 @@ import java.util.Map;
  */
 public record ConnectionRateLimits(
     int perSecond, Map<String, OfListener> ofListeners, OfHosts ofHosts) {
-  private static final int ANY = Integer.MAX_VALUE;
+  private static final int UNLIMITED = Integer.MAX_VALUE;
 
   public static final ConnectionRateLimits NONE =
-      new ConnectionRateLimits(ANY, Map.of(), new OfHosts(ANY, Map.of(), ANY, Map.of()));
+      new ConnectionRateLimits(
+          UNLIMITED, Map.of(), new OfHosts(UNLIMITED, Map.of(), UNLIMITED, Map.of()));
 
   public ConnectionRateLimits {
     ofListeners = Map.copyOf(ofListeners);
@@ -22,35 +23,40 @@ public record ConnectionRateLimits(
 
   /**
    * The connection limits of one listener.
-   * @param most the maximum number of open connections
+   *
+   * @param maxConnections the maximum number of open connections
    * @param perSecond the maximum number of new connections per second
    */
-  public record OfListener(int most, int perSecond) {}
+  public record OfListener(int maxConnections, int perSecond) {}
 
   /**
    * The connection limits for each client host. Hosts are identified by their numeric IP addresses.
-   * @param most the default maximum of open connections of one host
-   * @param mostOf overrides of that maximum, by host
+   *
+   * @param maxConnections the default maximum of open connections of one host
+   * @param maxConnectionsByHost overrides of that maximum, by host
    * @param perSecond the default maximum of new connections per second of one host
-   * @param perSecondOf overrides of that rate, by host
+   * @param perSecondByHost overrides of that rate, by host
    */
   public record OfHosts(
-      int most, Map<String, Integer> mostOf, int perSecond, Map<String, Integer> perSecondOf) {
+      int maxConnections,
+      Map<String, Integer> maxConnectionsByHost,
+      int perSecond,
+      Map<String, Integer> perSecondByHost) {
     public OfHosts {
-      mostOf = Map.copyOf(mostOf);
-      perSecondOf = Map.copyOf(perSecondOf);
+      maxConnectionsByHost = Map.copyOf(maxConnectionsByHost);
+      perSecondByHost = Map.copyOf(perSecondByHost);
     }
 
-    public int most(String host) {
-      return mostOf.getOrDefault(host, most);
+    public int maxConnections(String host) {
+      return maxConnectionsByHost.getOrDefault(host, maxConnections);
     }
 
     public int perSecond(String host) {
-      return perSecondOf.getOrDefault(host, perSecond);
+      return perSecondByHost.getOrDefault(host, perSecond);
     }
   }
 
-  public OfListener of(String listener) {
-    return ofListeners.getOrDefault(listener, new OfListener(ANY, ANY));
+  public OfListener limitsOfListener(String listener) {
+    return ofListeners.getOrDefault(listener, new OfListener(UNLIMITED, UNLIMITED));
   }
 }

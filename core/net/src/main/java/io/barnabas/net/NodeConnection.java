@@ -23,21 +23,23 @@ public final class NodeConnection extends ForwardingConnection {
   private final Successor successor;
 
   /** Set once the underlying stream has been closed or handed over to the second protocol. */
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean isClosedOrHandedOver = new AtomicBoolean();
 
   public interface Successor {
     /**
      * Takes over a connection that switches from Kafka's protocol to another protocol. Runs on the
      * connection's reading thread, after the server has sent all its responses.
+     *
      * @param client the client, authenticated if the listener requires that
      * @param request the bytes after the API key; valid only during the call
      * @param stream the connection, which this method must close or keep
      */
-    void take(Client client, ByteBuffer request, Connection stream);
+    void takeOverConnection(Client client, ByteBuffer request, Connection stream);
   }
 
   /**
    * Wraps a stream whose TLS handshake, if it has one, is complete.
+   *
    * @param principal the client's identity, used if the listener has no SASL
    */
   public NodeConnection(Connection stream, KafkaPrincipal principal, Successor successor) {
@@ -59,14 +61,14 @@ public final class NodeConnection extends ForwardingConnection {
    * Afterwards {@link #close} does nothing.
    */
   public void handOver(Client client, ByteBuffer frame) {
-    if (over.compareAndSet(false, true)) {
-      successor.take(client, frame.position(frame.position() + Short.BYTES), stream);
+    if (isClosedOrHandedOver.compareAndSet(false, true)) {
+      successor.takeOverConnection(client, frame.position(frame.position() + Short.BYTES), stream);
     }
   }
 
   @Override
   public void close() {
-    if (over.compareAndSet(false, true)) {
+    if (isClosedOrHandedOver.compareAndSet(false, true)) {
       stream.close();
     }
   }

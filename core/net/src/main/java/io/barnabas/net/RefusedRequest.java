@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Describes an error that a client got for a request or for a part of one.
+ *
  * @param error the error code; NONE for invalid records that were stored anyway
  * @param offset the offset that a fetch asked for
  * @param message may name the resource, but no other resource and no file
@@ -48,30 +49,31 @@ public record RefusedRequest(
         Optional.empty());
   }
 
-  public RefusedRequest on(Resource about) {
+  public RefusedRequest withResource(Resource about) {
     return new RefusedRequest(api, error, Optional.of(about), partition, offset, message, denial);
   }
 
   /**
    * Returns a copy that refers to the given partition.
+   *
    * @param topic empty if the request has an unknown topic id
    */
-  public RefusedRequest on(Optional<String> topic, int index) {
+  public RefusedRequest withResource(Optional<String> topic, int index) {
     return new RefusedRequest(
         api, error, topic.map(Resource::topic), OptionalInt.of(index), offset, message, denial);
   }
 
-  public RefusedRequest at(long fetchOffset) {
+  public RefusedRequest withOffset(long fetchOffset) {
     return new RefusedRequest(
         api, error, resource, partition, OptionalLong.of(fetchOffset), message, denial);
   }
 
-  public RefusedRequest saying(@Nullable String sentence) {
+  public RefusedRequest withMessage(@Nullable String sentence) {
     return new RefusedRequest(
         api, error, resource, partition, offset, Optional.ofNullable(sentence), denial);
   }
 
-  public RefusedRequest by(Denial decision) {
+  public RefusedRequest withDenial(Denial decision) {
     return new RefusedRequest(
         api, error, resource, partition, offset, message, Optional.of(decision));
   }

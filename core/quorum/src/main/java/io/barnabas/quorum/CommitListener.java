@@ -11,6 +11,7 @@ public interface CommitListener {
    * Replaces the listener's whole state by a snapshot that {@link #snapshot} produced on this node
    * or another. This happens at startup, and also between entries if the node has fallen too far
    * behind.
+   *
    * @param index the index of the last entry that the snapshot includes
    */
   void loadSnapshot(long index, byte[] snapshot);
@@ -20,8 +21,9 @@ public interface CommitListener {
 
   /**
    * Serialises the listener's whole state as of the last committed entry.
+   *
    * @throws IllegalStateException if the listener could not apply an earlier entry. No snapshot is
-   * stored then, no entry is deleted, and the quorum fails on this node
+   *     stored then, no entry is deleted, and the quorum fails on this node
    */
   byte[] snapshot();
 
@@ -30,7 +32,7 @@ public interface CommitListener {
    * Before this node is reported as active, all entries committed in earlier epochs have been
    * delivered.
    */
-  void led(Leadership leadership);
+  void onLeadershipChanged(Leadership leadership);
 
   /**
    * Called at most once, when the quorum has failed permanently on this node. No further callback

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file with a standalone node's metadata log entries since its last snapshot. Not thread-safe.
+ *
  * <p>Each frame of entries is fsynced before the next is written, so only the last frame can be
  * torn. An invalid frame followed by a valid one is therefore corruption. A clean shutdown appends
  * an empty frame, so that corruption of the last real frame can be detected too.
@@ -41,12 +42,13 @@ final class EntryLog implements Closeable {
 
   /**
    * Durably creates an empty log file whose first entry will have the given index.
+   *
    * @throws NotAppendedException if the disk is full or too many files are open; no file exists
-   * then
+   *     then
    */
   static EntryLog create(Disk disk, Path directory, long firstIndex) throws IOException {
-    Path path = directory.resolve(QuorumFileNames.entries(firstIndex));
-    EntryLog log = new EntryLog(path, make(disk, path), firstIndex - 1);
+    Path path = directory.resolve(QuorumFileNames.logFileName(firstIndex));
+    EntryLog log = new EntryLog(path, createFile(disk, path), firstIndex - 1);
     try {
       disk.fsyncDirectory(directory);
       return log;
@@ -56,7 +58,7 @@ final class EntryLog implements Closeable {
     }
   }
 
-  private static DiskFile make(Disk disk, Path path) throws IOException {
+  private static DiskFile createFile(Disk disk, Path path) throws IOException {
     try {
       return disk.openForAppend(path);
     } catch (DiskFullException | TooManyFilesException e) {
@@ -81,16 +83,18 @@ final class EntryLog implements Closeable {
     long position = 0;
     long end = 0;
     long lastFrame = 0;
-    for (Optional<EntryFrame> frame = at(position); frame.isPresent(); frame = at(position)) {
+    for (Optional<EntryFrame> frame = readFrameAt(position);
+        frame.isPresent();
+        frame = readFrameAt(position)) {
       if (frame.get().firstIndex() != lastIndex + 1) {
-        throw new IOException(isBegunAnew(frame.get().firstIndex()));
+        throw new IOException(indexGapMessage(frame.get().firstIndex()));
       }
       lastIndex = frame.get().lastIndex();
       lastFrame = position;
       position += frame.get().sizeBytes();
       end = frame.get().entries().isEmpty() ? end : position;
     }
-    refuseIfMoreFollows(position);
+    failIfValidFrameFollows(position);
     if (position < file.size()) {
       LOG.warn(
           "Truncated {} from {} to {} bytes: the rest is not a valid entry",
@@ -108,14 +112,14 @@ final class EntryLog implements Closeable {
     sizeBytes = end;
   }
 
-  private String isBegunAnew(long next) {
+  private String indexGapMessage(long next) {
     return next == 1
         ? "%s was begun anew by a release that did not find it: see 'barnabas strays --help'"
             .formatted(path)
         : "%s goes from entry %s to %s".formatted(path, lastIndex, next);
   }
 
-  private void refuseIfMoreFollows(long position) throws IOException {
+  private void failIfValidFrameFollows(long position) throws IOException {
     ByteBuffer rest = ByteBuffer.allocate(Math.toIntExact(file.size() - position));
     file.read(rest, position);
     rest.flip();
@@ -135,7 +139,7 @@ final class EntryLog implements Closeable {
    * Reads the frame at a file position. Returns empty at the end of the file, or if the frame is
    * incomplete or corrupt.
    */
-  private Optional<EntryFrame> at(long position) throws IOException {
+  private Optional<EntryFrame> readFrameAt(long position) throws IOException {
     ByteBuffer header = read(position, EntryFrame.HEADER_BYTES);
     Optional<Integer> length = EntryFrame.length(header, file.size() - position);
     return length.isEmpty() ? Optional.empty() : EntryFrame.decode(read(position, length.get()));
@@ -152,7 +156,8 @@ final class EntryLog implements Closeable {
     long position = 0;
     while (position < sizeBytes) {
       EntryFrame frame =
-          at(position).orElseThrow(() -> new IOException(path + " changed while it was read"));
+          readFrameAt(position)
+              .orElseThrow(() -> new IOException(path + " changed while it was read"));
       for (int i = 0; i < frame.entries().size(); i++) {
         if (frame.firstIndex() + i > afterIndex) {
           listener.committed(frame.firstIndex() + i, frame.entries().get(i));
@@ -164,6 +169,7 @@ final class EntryLog implements Closeable {
 
   /**
    * Appends entries as one frame. They are not durable before {@link #fsync}.
+   *
    * @throws NotAppendedException if the disk is full; the file is unchanged and remains usable
    * @throws IOException if the file's state is unknown
    */
@@ -189,7 +195,7 @@ final class EntryLog implements Closeable {
    * Appends an empty frame at shutdown, which marks all earlier entries as durable. Does nothing if
    * the last write was not fsynced, and only logs a failure.
    */
-  void end() {
+  void appendShutdownMarker() {
     if (isUnflushed) {
       return;
     }

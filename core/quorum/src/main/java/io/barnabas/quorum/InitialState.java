@@ -10,9 +10,10 @@ public final class InitialState {
     /**
      * Builds the initial state from a node's stored snapshot and entries. Called once, and only if
      * a quorum is bootstrapped.
+     *
      * @throws IOException if the entries cannot be read; the message is for the operator
      */
-    InitialState of(StoredEntries stored) throws IOException;
+    InitialState buildFrom(StoredEntries stored) throws IOException;
   }
 
   private final long index;
@@ -21,8 +22,9 @@ public final class InitialState {
 
   /**
    * Creates the state from which a new quorum starts.
+   *
    * @param index the index of the last entry that the state includes; the quorum continues with the
-   * next index
+   *     next index
    * @param epoch the last epoch that may have had a leader
    * @param state a snapshot in the format that {@link CommitListener#loadSnapshot} accepts
    */

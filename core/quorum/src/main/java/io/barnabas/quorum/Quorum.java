@@ -22,12 +22,14 @@ public interface Quorum extends Closeable {
   /**
    * Proposes an entry as the next one in the metadata log, provided that no other entry comes
    * first. Never waits.
+   *
    * @param expectedIndex the index of the last committed entry on which the proposal is based
    * @return true once the entry is committed and delivered to this node's listener; false if
-   * another entry came first and nothing changed. If this node loses its leadership meanwhile, the
-   * result is known only when the next entry is committed. Fails with a {@link NotLeadingException}
-   * or a {@link NotAppendedException} if nothing changed, and with any other {@link IOException} if
-   * the outcome is unknown, or if the quorum has failed or is closed
+   *     another entry came first and nothing changed. If this node loses its leadership meanwhile,
+   *     the result is known only when the next entry is committed. Fails with a {@link
+   *     NotLeadingException} or a {@link NotAppendedException} if nothing changed, and with any
+   *     other {@link IOException} if the outcome is unknown, or if the quorum has failed or is
+   *     closed
    */
   CompletableFuture<Boolean> propose(long expectedIndex, byte[] entry);
 
@@ -47,8 +49,9 @@ public interface Quorum extends Closeable {
   /**
    * Promotes an observer to a voter. It replaces the voter with the same node id and another
    * directory id, if there is one.
+   *
    * @return fails with {@link NotLeadingException} or {@link MembershipException} if nothing
-   * changed, or with any other {@link IOException} if the outcome is unknown
+   *     changed, or with any other {@link IOException} if the outcome is unknown
    */
   CompletableFuture<Void> addVoter(QuorumMember member);
 
@@ -62,9 +65,10 @@ public interface Quorum extends Closeable {
   /**
    * Transfers the quorum's leadership to another voter if this node leads, for example before a
    * shutdown. This node continues as a follower. May block for a second for each other voter.
+   *
    * @return true if this node is not the leader afterwards
    */
-  boolean handOver();
+  boolean transferLeadership();
 
   /**
    * Finishes the pending proposals and stops the quorum on this node. The listener's callbacks must

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The directory with a standalone node's newest metadata snapshot and the log of the entries after
  * it. Not thread-safe.
+ *
  * <p>A snapshot is durable under its final name before the log after it is created, and that log is
  * durable before the old files are deleted. So there is always a snapshot (or none, at first) and a
  * log that starts at or before the snapshot's end.
@@ -36,6 +37,7 @@ final class QuorumDirectory implements Closeable {
 
   /**
    * Locks the directory, creating it if necessary, and recovers the log in it.
+   *
    * @throws IOException if another process has locked it, if it is corrupt, or if the disk fails
    */
   static QuorumDirectory open(Disk disk, Path path) throws IOException {
@@ -46,13 +48,13 @@ final class QuorumDirectory implements Closeable {
                 new IOException(
                     "Another process uses %s; stop it, or set another log.dirs".formatted(path)));
     try {
-      QuorumFileNames.makePlain(disk, path);
+      QuorumFileNames.renameToAsciiDigits(disk, path);
       fsyncNames(disk, path);
       NavigableMap<Long, Path> snapshots = QuorumFileNames.listSnapshots(disk, path);
       long snapshotIndex = snapshots.isEmpty() ? 0 : snapshots.lastKey();
       EntryLog log = openLog(disk, path, snapshotIndex);
       QuorumDirectory opened = new QuorumDirectory(disk, path, lock, log, snapshotIndex);
-      opened.deleteOld();
+      opened.deleteObsoleteFiles();
       return opened;
     } catch (IOException | RuntimeException e) {
       lock.close();
@@ -105,7 +107,7 @@ final class QuorumDirectory implements Closeable {
   /** Passes the stored snapshot, if any, and all later entries to the listener. */
   void replay(CommitListener listener) throws IOException {
     if (snapshotIndex > 0) {
-      Path file = path.resolve(QuorumFileNames.snapshot(snapshotIndex));
+      Path file = path.resolve(QuorumFileNames.snapshotFileName(snapshotIndex));
       listener.loadSnapshot(snapshotIndex, SnapshotFile.read(disk, file, snapshotIndex));
     }
     log.replay(snapshotIndex, listener);
@@ -131,26 +133,27 @@ final class QuorumDirectory implements Closeable {
   /**
    * Stores a snapshot of the state after the last entry, starts a new log file, and deletes the old
    * files.
+   *
    * @throws NotAppendedException if there was no space; the directory remains usable
    * @throws IOException if the state on disk is unknown
    */
-  void snapshot(byte[] state) throws IOException {
+  void writeSnapshotAndRollLog(byte[] state) throws IOException {
     long index = log.lastIndex();
     SnapshotFile.write(disk, path, index, state);
     snapshotIndex = index;
     EntryLog old = log;
     log = EntryLog.create(disk, path, index + 1);
     old.close();
-    deleteOld();
+    deleteObsoleteFiles();
   }
 
   /**
    * Deletes superseded snapshots, superseded logs and temporary files. A failure is only logged;
    * the deletion is retried after the next snapshot and at the next startup.
    */
-  private void deleteOld() {
+  private void deleteObsoleteFiles() {
     try {
-      for (Path old : QuorumFileNames.listOld(disk, path)) {
+      for (Path old : QuorumFileNames.listObsoleteFiles(disk, path)) {
         disk.delete(old);
       }
     } catch (IOException e) {
@@ -161,7 +164,7 @@ final class QuorumDirectory implements Closeable {
   @Override
   public void close() throws IOException {
     try (lock) {
-      log.end();
+      log.appendShutdownMarker();
       log.close();
     }
   }

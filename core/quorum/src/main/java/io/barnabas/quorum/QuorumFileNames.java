@@ -19,19 +19,19 @@ final class QuorumFileNames {
   static final String TEMPORARY = ".tmp";
   private static final String ENTRIES = "entries-";
   private static final String SNAPSHOT = "snapshot-";
-  private static final String PLAIN_DIGITS = "[0-9]{20}";
+  private static final String ASCII_DIGITS = "[0-9]{20}";
 
   /** Matches a file's 20-digit index in the digits of any script, such as Persian or Arabic. */
   private static final String DIGITS = "\\p{Nd}{20}";
 
   private QuorumFileNames() {}
 
-  static String entries(long firstIndex) {
+  static String logFileName(long firstIndex) {
     return ENTRIES + digits(firstIndex);
   }
 
   /** Returns the file name of the snapshot whose last entry has the given index. */
-  static String snapshot(long index) {
+  static String snapshotFileName(long index) {
     return SNAPSHOT + digits(index);
   }
 
@@ -40,20 +40,21 @@ final class QuorumFileNames {
   }
 
   static NavigableMap<Long, Path> listEntries(Disk disk, Path directory) throws IOException {
-    return list(disk, directory, ENTRIES, PLAIN_DIGITS);
+    return list(disk, directory, ENTRIES, ASCII_DIGITS);
   }
 
   static NavigableMap<Long, Path> listSnapshots(Disk disk, Path directory) throws IOException {
-    return list(disk, directory, SNAPSHOT, PLAIN_DIGITS);
+    return list(disk, directory, SNAPSHOT, ASCII_DIGITS);
   }
 
   /**
    * Renames the newest snapshot and log file to names with ASCII digits. The first release used the
    * digits of the machine's locale, and then failed to find the files.
+   *
    * <p>Does nothing if a log file with ASCII digits exists, because such files are newer and remain
    * valid.
    */
-  static void makePlain(Disk disk, Path directory) throws IOException {
+  static void renameToAsciiDigits(Disk disk, Path directory) throws IOException {
     if (!listEntries(disk, directory).isEmpty()) {
       return;
     }
@@ -83,11 +84,11 @@ final class QuorumFileNames {
    * their names, which the first release failed to find again, and last the newest one with ASCII
    * digits.
    */
-  static List<Path> listEntriesOfAllBeginnings(Disk disk, Path directory) throws IOException {
+  static List<Path> listLogFilesOfAllCopies(Disk disk, Path directory) throws IOException {
     List<Path> files =
         new ArrayList<>(
             listInAnyDigits(disk, directory, ENTRIES).stream()
-                .filter(file -> !file.getFileName().toString().matches(ENTRIES + PLAIN_DIGITS))
+                .filter(file -> !file.getFileName().toString().matches(ENTRIES + ASCII_DIGITS))
                 .toList());
     Map.Entry<Long, Path> newest = listEntries(disk, directory).lastEntry();
     if (newest != null) {
@@ -122,7 +123,7 @@ final class QuorumFileNames {
    * Lists the files that can be deleted: temporary files, and all logs and snapshots except the
    * newest of each.
    */
-  static List<Path> listOld(Disk disk, Path directory) throws IOException {
+  static List<Path> listObsoleteFiles(Disk disk, Path directory) throws IOException {
     List<Path> old = new ArrayList<>();
     for (Path each : disk.list(directory)) {
       String name = String.valueOf(each.getFileName());

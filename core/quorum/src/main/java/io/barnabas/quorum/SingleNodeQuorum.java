@@ -79,8 +79,9 @@ public final class SingleNodeQuorum implements Quorum {
   /**
    * Locks the metadata directory, creating it if necessary, and recovers its log. Call it on a
    * platform thread, because it fsyncs files.
+   *
    * @throws IOException if another process has locked the directory, if committed data is corrupt,
-   * or if the disk fails; the message is for the operator
+   *     or if the disk fails; the message is for the operator
    */
   public static SingleNodeQuorum open(
       World world, QuorumMember self, Path directory, SingleNodeOptions options)
@@ -93,7 +94,7 @@ public final class SingleNodeQuorum implements Quorum {
    * Returns a reader for the snapshot and entries in a metadata directory that no quorum is using.
    * Replay it on a platform thread, because it fsyncs files.
    */
-  public static StoredEntries stored(World world, Path directory) {
+  public static StoredEntries storedEntries(World world, Path directory) {
     return listener -> {
       try (QuorumDirectory opened = QuorumDirectory.open(world.disk(), directory)) {
         opened.replay(listener);
@@ -116,7 +117,7 @@ public final class SingleNodeQuorum implements Quorum {
     directory.replay(listener);
     committedIndex = directory.lastIndex();
     Leadership now = leadershipAfter(committedIndex);
-    listener.led(now);
+    listener.onLeadershipChanged(now);
     monitor.lock();
     try {
       if (closed || thread != null) {
@@ -142,7 +143,7 @@ public final class SingleNodeQuorum implements Quorum {
   public CompletableFuture<Boolean> propose(long expectedIndex, byte[] entry) {
     monitor.lock();
     try {
-      IOException refusal = refusal(entry);
+      IOException refusal = rejectionOf(entry);
       if (refusal != null) {
         return CompletableFuture.failedFuture(refusal);
       }
@@ -163,7 +164,7 @@ public final class SingleNodeQuorum implements Quorum {
   public CompletableFuture<Long> readIndex() {
     monitor.lock();
     try {
-      IOException refusal = notRunning();
+      IOException refusal = errorIfNotRunning();
       return refusal == null
           ? CompletableFuture.completedFuture(committedIndex)
           : CompletableFuture.failedFuture(refusal);
@@ -206,19 +207,19 @@ public final class SingleNodeQuorum implements Quorum {
    * to.
    */
   @Override
-  public boolean handOver() {
+  public boolean transferLeadership() {
     return false;
   }
 
-  private @Nullable IOException notRunning() {
+  private @Nullable IOException errorIfNotRunning() {
     if (failure != null) {
       return new IOException("The quorum has failed: " + failure.getMessage(), failure);
     }
     return closed || thread == null ? new IOException("The quorum is not running") : null;
   }
 
-  private @Nullable IOException refusal(byte[] entry) {
-    IOException notRunning = notRunning();
+  private @Nullable IOException rejectionOf(byte[] entry) {
+    IOException notRunning = errorIfNotRunning();
     if (notRunning != null) {
       return notRunning;
     }
@@ -236,7 +237,7 @@ public final class SingleNodeQuorum implements Quorum {
     while (awaitWork()) {
       List<Proposal> batch = takeQueue();
       try {
-        carryOut(batch, listener);
+        commitProposals(batch, listener);
         snapshotIfDue(listener);
       } catch (IOException e) {
         fail(e, batch, listener);
@@ -276,7 +277,7 @@ public final class SingleNodeQuorum implements Quorum {
     }
   }
 
-  private void carryOut(List<Proposal> batch, CommitListener listener) throws IOException {
+  private void commitProposals(List<Proposal> batch, CommitListener listener) throws IOException {
     long before = directory.lastIndex();
     List<Proposal> taken = new ArrayList<>();
     for (Proposal proposal : batch) {
@@ -315,7 +316,7 @@ public final class SingleNodeQuorum implements Quorum {
       throw new IOException(e.getMessage(), e);
     }
     try {
-      directory.snapshot(state);
+      directory.writeSnapshotAndRollLog(state);
       snapshotAtBytes = Math.max(options.snapshotAfterBytes(), state.length);
       snapshotAtNanos = OptionalLong.empty();
       world.tasks().of(QuorumDeclarations.METADATA_SNAPSHOTS).succeeded();

@@ -26,8 +26,9 @@ final class SnapshotFile {
    * @throws NotAppendedException if there was no space, and nothing changed
    */
   static void write(Disk disk, Path directory, long index, byte[] state) throws IOException {
-    Path target = directory.resolve(QuorumFileNames.snapshot(index));
-    Path temporary = directory.resolve(QuorumFileNames.snapshot(index) + QuorumFileNames.TEMPORARY);
+    Path target = directory.resolve(QuorumFileNames.snapshotFileName(index));
+    Path temporary =
+        directory.resolve(QuorumFileNames.snapshotFileName(index) + QuorumFileNames.TEMPORARY);
     disk.delete(temporary);
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     header.putInt(MAGIC).putInt(checksum(ByteBuffer.wrap(state))).putLong(index).flip();
@@ -54,6 +55,7 @@ final class SnapshotFile {
 
   /**
    * Reads a snapshot file and returns the state in it.
+   *
    * @throws IOException if its checksum or its index is wrong
    */
   static byte[] read(Disk disk, Path path, long index) throws IOException {

@@ -41,13 +41,14 @@ public final class StoredCopy implements StoredEntries {
   /**
    * Finds all copies of the metadata in a standalone node's folder, without changing any file. The
    * copy that the node would start with comes last.
+   *
    * @throws IOException if a copy is corrupt; the message is for the operator
    */
   public static List<StoredCopy> find(Disk disk, Path folder) throws IOException {
     List<StoredCopy> copies = new ArrayList<>();
     if (disk.isDirectory(folder)) {
-      for (Path file : QuorumFileNames.listEntriesOfAllBeginnings(disk, folder)) {
-        for (Run run : runs(disk, file)) {
+      for (Path file : QuorumFileNames.listLogFilesOfAllCopies(disk, folder)) {
+        for (Run run : splitIntoRuns(disk, file)) {
           copies.add(of(disk, folder, run));
         }
       }
@@ -76,7 +77,7 @@ public final class StoredCopy implements StoredEntries {
    * Splits a log file into sequences of consecutive entries. A new sequence starts wherever the
    * index restarts at 1; torn frames between sequences are skipped.
    */
-  private static List<Run> runs(Disk disk, Path file) throws IOException {
+  private static List<Run> splitIntoRuns(Disk disk, Path file) throws IOException {
     List<Run> runs =
         new ArrayList<>(List.of(new Run(QuorumFileNames.index(file), new ArrayList<>())));
     ByteBuffer rest = Disk.read(disk, file);
@@ -117,16 +118,16 @@ public final class StoredCopy implements StoredEntries {
 
   /**
    * Makes this copy the metadata that the node starts with. The folder's previous files are kept in
-   * its subfolder {@code former}. If a crash interrupts this, {@link #finish} must be called before
-   * the folder is used.
+   * its subfolder {@code former}. If a crash interrupts this, {@link #finishInterruptedInstall}
+   * must be called before the folder is used.
    */
-  public void takePlaceIn(Disk disk, Path folder) throws IOException {
-    Path fresh = fresh(folder);
+  public void installAsCurrentMetadata(Disk disk, Path folder) throws IOException {
+    Path fresh = stagingFolder(folder);
     disk.createDirectories(fresh);
     if (snapshotIndex > 0) {
       SnapshotFile.write(disk, fresh, snapshotIndex, snapshot);
     }
-    Path entries = fresh.resolve(QuorumFileNames.entries(run.firstIndex));
+    Path entries = fresh.resolve(QuorumFileNames.logFileName(run.firstIndex));
     disk.delete(entries);
     try (DiskFile file = disk.openForAppend(entries)) {
       for (EntryFrame frame : run.frames) {
@@ -137,21 +138,21 @@ public final class StoredCopy implements StoredEntries {
     disk.fsyncDirectory(fresh);
     disk.rename(folder, fresh.resolve(FORMER));
     disk.fsyncDirectory(fresh);
-    finish(disk, folder);
+    finishInterruptedInstall(disk, folder);
   }
 
   /**
    * Completes a replacement of the metadata folder by one of its copies, if a crash interrupted
    * that. Otherwise does nothing.
    */
-  public static void finish(Disk disk, Path folder) throws IOException {
-    if (!disk.exists(folder) && disk.exists(fresh(folder).resolve(FORMER))) {
-      disk.rename(fresh(folder), folder);
+  public static void finishInterruptedInstall(Disk disk, Path folder) throws IOException {
+    if (!disk.exists(folder) && disk.exists(stagingFolder(folder).resolve(FORMER))) {
+      disk.rename(stagingFolder(folder), folder);
       disk.fsyncDirectory(folder.resolveSibling(""));
     }
   }
 
-  private static Path fresh(Path folder) {
+  private static Path stagingFolder(Path folder) {
     return folder.resolveSibling(folder.getFileName() + FRESH);
   }
 }

@@ -34,7 +34,7 @@ final class Recorder implements CommitListener {
   }
 
   @Override
-  public void led(Leadership leadership) {
+  public void onLeadershipChanged(Leadership leadership) {
     leaderships.add(leadership);
   }
 

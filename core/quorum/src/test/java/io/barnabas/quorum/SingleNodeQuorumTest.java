@@ -26,7 +26,7 @@ class SingleNodeQuorumTest {
   private static final QuorumMember SELF = new QuorumMember(1, new UUID(1, 1), "127.0.0.1", 9093);
 
   private static final Path DIRECTORY = Path.of("/data/__quorum");
-  private static final Path FIRST_LOG = DIRECTORY.resolve(QuorumFileNames.entries(1));
+  private static final Path FIRST_LOG = DIRECTORY.resolve(QuorumFileNames.logFileName(1));
   private static final SingleNodeOptions NO_SNAPSHOTS = new SingleNodeOptions(1 << 20, 1_000, 16);
   private static final long DISK_BYTES = 1 << 20;
 
@@ -155,11 +155,11 @@ class SingleNodeQuorumTest {
 
     List<StoredCopy> copies = StoredCopy.find(disk, DIRECTORY);
     assertThat(copies).hasSize(2);
-    copies.getFirst().takePlaceIn(disk, DIRECTORY);
+    copies.getFirst().installAsCurrentMetadata(disk, DIRECTORY);
     assertThat(disk.list(DIRECTORY.resolve("former"))).isEqualTo(both);
     // As after a crash before its last step.
     disk.rename(DIRECTORY, DIRECTORY.resolveSibling("__quorum.new"));
-    StoredCopy.finish(disk, DIRECTORY);
+    StoredCopy.finishInterruptedInstall(disk, DIRECTORY);
     live(options, (world, quorum) -> assertThat(recorder.entries()).isEqualTo(entries(40)));
     assertThat(StoredCopy.find(disk, DIRECTORY)).hasSize(1);
   }

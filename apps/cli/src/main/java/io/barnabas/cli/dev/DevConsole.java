@@ -74,7 +74,7 @@ final class DevConsole implements Cluster {
               return new WebConsole(world, console, AccessPolicy.LOOPBACK, console.endpoints());
             },
             (request, reply) ->
-                reply.text(
+                reply.sendText(
                     request.head().path().equals("/") ? Reply.OK : Reply.NOT_FOUND,
                     "This is the console of barnabas dev. Open it in a browser.\n"));
     InetSocketAddress bound = new HttpServer(world, listen(world, port), pages).address();

@@ -164,7 +164,8 @@ public final class AccessControl implements AutoCloseable {
     /** Without a Path, the cookie goes to the API alone, also under a proxy's prefix. */
     private void setCookie(String value) {
       String secure = peer.isEncrypted() ? "; Secure" : "";
-      reply.header("Set-Cookie", cookieName + "=" + value + "; HttpOnly; SameSite=Strict" + secure);
+      reply.addHeader(
+          "Set-Cookie", cookieName + "=" + value + "; HttpOnly; SameSite=Strict" + secure);
     }
 
     private Optional<String> sessionId() {

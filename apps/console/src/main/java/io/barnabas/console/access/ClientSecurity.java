@@ -74,7 +74,7 @@ final class ClientSecurity {
   static Map<String, String> tls(TlsEngines listener, boolean isOwnSocket) {
     try {
       List<Certificate> trusted = new ArrayList<>();
-      KeyStore keys = listener.keys();
+      KeyStore keys = listener.keyStore();
       for (String alias : Collections.list(keys.aliases())) {
         Certificate[] chain = keys.getCertificateChain(alias);
         if (chain != null) {
@@ -84,7 +84,7 @@ final class ClientSecurity {
       if (!isOwnSocket) {
         TrustManagerFactory authorities =
             TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        authorities.init(listener.trusted());
+        authorities.init(listener.trustStore());
         trusted.addAll(
             List.of(((X509TrustManager) authorities.getTrustManagers()[0]).getAcceptedIssuers()));
       }
@@ -94,7 +94,7 @@ final class ClientSecurity {
           "ssl.truststore.certificates",
           pem(trusted),
           "ssl.endpoint.identification.algorithm",
-          isOwnSocket ? "" : listener.settings().identification());
+          isOwnSocket ? "" : listener.settings().endpointIdentificationAlgorithm());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the listener has read the same stores", e);
     }

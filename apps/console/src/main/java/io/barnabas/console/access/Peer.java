@@ -22,7 +22,7 @@ public record Peer(InetAddress address, boolean isProxied, boolean isEncrypted) 
     boolean isProxied =
         head.headers().keySet().stream()
                 .anyMatch(name -> PROXY_HEADERS.contains(name) || name.startsWith("x-forwarded-"))
-            || !head.isModern()
+            || !head.isHttp11()
             || (isLoopback
                 && !(isLoopbackName(head.hostName()) && localAddress.isLoopbackAddress()));
     boolean isBehindTls =

@@ -178,6 +178,6 @@ final class NodeBeans {
                 "connection-count",
                 (double) clients.connectionsByListener().getOrDefault(listener, 0),
                 "connection-close-rate",
-                clients.endsPerSecond(listener)));
+                clients.closedConnectionsPerSecond(listener)));
   }
 }

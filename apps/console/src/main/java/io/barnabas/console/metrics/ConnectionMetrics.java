@@ -32,7 +32,7 @@ final class ConnectionMetrics {
       text.begin(
           prefix + "connection_close_rate", MetricType.GAUGE, "Connections that end in a second.");
       for (String listener : counts.keySet()) {
-        text.sample(Labels.of("listener", listener), server.endsPerSecond(listener));
+        text.sample(Labels.of("listener", listener), server.closedConnectionsPerSecond(listener));
       }
     }
     text.begin(

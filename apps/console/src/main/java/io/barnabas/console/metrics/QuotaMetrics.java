@@ -84,9 +84,9 @@ final class QuotaMetrics {
 
   private static void connections(long nowNanos, ClientServer clients, MetricText text)
       throws IOException {
-    Map<String, TokenBucket> ofListeners = new TreeMap<>(clients.arrivalsOfListeners());
+    Map<String, TokenBucket> ofListeners = new TreeMap<>(clients.connectionRateBucketsByListener());
     ofListeners.remove("");
-    Map<String, TokenBucket> ofHosts = new TreeMap<>(clients.arrivalsOfHosts());
+    Map<String, TokenBucket> ofHosts = new TreeMap<>(clients.connectionRateBucketsByHost());
     Set<String> listeners = clients.connectionsByListener().keySet();
     for (String name :
         List.of(SOCKETS_IN_STACKS + "connection_creation_rate", SOCKETS + ACCEPTED)) {

@@ -41,9 +41,9 @@ record Call(Router.Match match, Request request, Reply reply) {
    * Comes before the wait for a worker. A longer body is read by the worker, which bounds the heap.
    */
   void readShortBody() throws IOException {
-    reply.allowTime(BODY_LIMIT_NANOS);
+    reply.resetDeadline(BODY_LIMIT_NANOS);
     request.readShortBody(MAX_SHORT_BODY_BYTES);
-    reply.allowTime(HANDLER_LIMIT_NANOS);
+    reply.resetDeadline(HANDLER_LIMIT_NANOS);
   }
 
   void run(Caller caller, int maxBodyBytes) throws IOException {
@@ -57,7 +57,7 @@ record Call(Router.Match match, Request request, Reply reply) {
   private <I extends Record, R extends Record> void run(
       Endpoint<I, R> endpoint, Caller caller, int maxBodyBytes) throws IOException {
     String query = request.head().query();
-    reply.allowTime(BODY_LIMIT_NANOS);
+    reply.resetDeadline(BODY_LIMIT_NANOS);
     byte[] body = request.body(endpoint.hasBody() ? maxBodyBytes : MAX_NEEDLESS_BODY_BYTES);
     if (endpoint.hasBody() ? !query.isEmpty() : body.length > 0) {
       throw new ApiException(
@@ -69,10 +69,10 @@ record Call(Router.Match match, Request request, Reply reply) {
     I input = Inputs.read(endpoint.input(), match.variables(), query, body);
     switch (endpoint.action()) {
       case Handler<I, R> handler -> {
-        reply.allowTime(HANDLER_LIMIT_NANOS);
+        reply.resetDeadline(HANDLER_LIMIT_NANOS);
         R result = handler.handle(caller, input);
-        reply.allowTime(WRITE_LIMIT_NANOS);
-        reply.parts(
+        reply.resetDeadline(WRITE_LIMIT_NANOS);
+        reply.sendChunked(
             Reply.JSON,
             target -> {
               PartWriter out = new PartWriter(target, caller.world().clock());
@@ -82,8 +82,8 @@ record Call(Router.Match match, Request request, Reply reply) {
             });
       }
       case Exporter<I, R> exporter -> {
-        reply.allowTime(EXPORT_SILENCE_NANOS);
-        reply.parts(JSON_LINES, target -> export(exporter, caller, input, target));
+        reply.resetDeadline(EXPORT_SILENCE_NANOS);
+        reply.sendChunked(JSON_LINES, target -> export(exporter, caller, input, target));
       }
     }
   }
@@ -97,15 +97,16 @@ record Call(Router.Match match, Request request, Reply reply) {
         new PartWriter(
             part -> {
               if (!reply.hasBegun()) {
-                reply.header("Content-Disposition", "attachment; filename=\"" + name + ".jsonl\"");
+                reply.addHeader(
+                    "Content-Disposition", "attachment; filename=\"" + name + ".jsonl\"");
               }
-              reply.allowTime(WRITE_LIMIT_NANOS);
+              reply.resetDeadline(WRITE_LIMIT_NANOS);
               long beganNanos = clock.nanoTime();
               target.write(part);
               if (waitedNanos.addAndGet(clock.nanoTime() - beganNanos) > EXPORT_WAIT_NANOS) {
                 throw new IOException("the client reads the export too slowly");
               }
-              reply.allowTime(EXPORT_SILENCE_NANOS);
+              reply.resetDeadline(EXPORT_SILENCE_NANOS);
             },
             clock);
     exporter.export(

@@ -34,7 +34,7 @@ record Router(List<Endpoint<?, ?>> endpoints) {
       throw new ApiException(
           Code.NOT_FOUND, "There is no such endpoint. See %s/openapi.json.".formatted(ROOT));
     }
-    String method = head.isReading() ? "GET" : head.method();
+    String method = head.isGetOrHead() ? "GET" : head.method();
     return matches.stream()
         .filter(each -> each.endpoint().method().name().equals(method))
         .min(Comparator.comparingInt(each -> each.variables().size()))

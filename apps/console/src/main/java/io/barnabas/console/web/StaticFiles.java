@@ -45,15 +45,16 @@ final class StaticFiles {
     Matcher own = OWN_PATH.matcher(head.path());
     String resource = ELSEWHERE.getOrDefault(head.path(), own.matches() ? OWN + own.group(1) : "");
     Optional<File> file = resource.isEmpty() ? Optional.empty() : file(resource);
-    if (!head.isReading()) {
-      reply.text(Reply.METHOD_NOT_ALLOWED, "Only GET and HEAD are served here.\n");
+    if (!head.isGetOrHead()) {
+      reply.sendText(Reply.METHOD_NOT_ALLOWED, "Only GET and HEAD are served here.\n");
     } else if (file.isEmpty()) {
-      reply.text(Reply.NOT_FOUND, "There is no such file.\n");
+      reply.sendText(Reply.NOT_FOUND, "There is no such file.\n");
     } else {
-      reply.header("Cache-Control", "no-cache");
-      reply.header("ETag", file.get().tag());
-      int status = head.mentions("if-none-match", file.get().tag()) ? Reply.NOT_MODIFIED : Reply.OK;
-      reply.whole(status, file.get().type(), file.get().content().array());
+      reply.addHeader("Cache-Control", "no-cache");
+      reply.addHeader("ETag", file.get().tag());
+      int status =
+          head.headerContains("if-none-match", file.get().tag()) ? Reply.NOT_MODIFIED : Reply.OK;
+      reply.sendWhole(status, file.get().type(), file.get().content().array());
     }
   }
 

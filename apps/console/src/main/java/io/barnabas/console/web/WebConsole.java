@@ -92,13 +92,13 @@ public final class WebConsole implements AutoCloseable {
   public void respond(Request request, Reply reply) throws IOException {
     RequestHead head = request.head();
     reply.keepAlive();
-    reply.header("Content-Security-Policy", CONTENT_POLICY);
-    reply.header("X-Frame-Options", "DENY");
-    reply.header("X-Content-Type-Options", "nosniff");
-    reply.header("Cross-Origin-Resource-Policy", "same-origin");
-    reply.header("Referrer-Policy", "same-origin");
+    reply.addHeader("Content-Security-Policy", CONTENT_POLICY);
+    reply.addHeader("X-Frame-Options", "DENY");
+    reply.addHeader("X-Content-Type-Options", "nosniff");
+    reply.addHeader("Cross-Origin-Resource-Policy", "same-origin");
+    reply.addHeader("Referrer-Policy", "same-origin");
     if (head.path().startsWith("/api/")) {
-      reply.header("Cache-Control", "no-store");
+      reply.addHeader("Cache-Control", "no-store");
       try {
         respondFromApi(request, reply);
       } catch (IOException | RuntimeException e) {
@@ -107,7 +107,7 @@ public final class WebConsole implements AutoCloseable {
     } else if (access.knowsHost(head.hostName())) {
       files.respond(head, reply);
     } else {
-      reply.text(Reply.MISDIRECTED, unknownHost().getMessage() + "\n");
+      reply.sendText(Reply.MISDIRECTED, unknownHost().getMessage() + "\n");
     }
   }
 
@@ -116,8 +116,8 @@ public final class WebConsole implements AutoCloseable {
     requireSameSite(head);
     Visit visit = access.visit(request, reply);
     List<Endpoint<?, ?>> ofSession = new SessionEndpoints(cluster, visit).all();
-    if (head.path().equals(Router.ROOT + "/openapi.json") && head.isReading()) {
-      reply.whole(Reply.OK, Reply.JSON, openApi(ofSession));
+    if (head.path().equals(Router.ROOT + "/openapi.json") && head.isGetOrHead()) {
+      reply.sendWhole(Reply.OK, Reply.JSON, openApi(ofSession));
     } else if (head.path().equals(Router.ROOT + SessionEndpoints.PATH)) {
       call(new Call(new Router(ofSession).find(head), request, reply), visit, MAX_SIGN_IN_BYTES);
     } else {
@@ -176,7 +176,7 @@ public final class WebConsole implements AutoCloseable {
     if (!isSameOrigin) {
       throw new ApiException(Code.FORBIDDEN, "The API takes no requests from other web sites.");
     }
-    if (!head.isReading() && head.header(CHANGE_HEADER.toLowerCase(Locale.ROOT)).isEmpty()) {
+    if (!head.isGetOrHead() && head.header(CHANGE_HEADER.toLowerCase(Locale.ROOT)).isEmpty()) {
       throw new ApiException(
           Code.FORBIDDEN,
           "Except for GET, a request needs the header %s: 1.".formatted(CHANGE_HEADER));
@@ -214,10 +214,10 @@ public final class WebConsole implements AutoCloseable {
     }
     if (error.status() == Code.SIGN_IN_REQUIRED.status()) {
       // A browser would respond to a Basic challenge with a dialog, and then remember the password.
-      boolean isBrowser = head.mentions("user-agent", "mozilla");
-      reply.header("WWW-Authenticate", (isBrowser ? "Bearer" : "Basic") + " realm=\"Barnabas\"");
+      boolean isBrowser = head.headerContains("user-agent", "mozilla");
+      reply.addHeader("WWW-Authenticate", (isBrowser ? "Bearer" : "Basic") + " realm=\"Barnabas\"");
     }
-    reply.whole(error.status(), Reply.JSON, (Json.of(error) + "\n").getBytes(UTF_8));
+    reply.sendWhole(error.status(), Reply.JSON, (Json.of(error) + "\n").getBytes(UTF_8));
   }
 
   @Override

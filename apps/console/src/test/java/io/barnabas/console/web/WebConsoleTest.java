@@ -135,7 +135,7 @@ class WebConsoleTest {
           try (ConsolePages pages =
                   new ConsolePages(
                       () -> new WebConsole(world, new OpenCluster(), policy, endpoints()),
-                      (_, reply) -> reply.text(Reply.OK, "alive"));
+                      (_, reply) -> reply.sendText(Reply.OK, "alive"));
               HttpServer _ = new HttpServer(world, world.network().listen(ADDRESS), pages)) {
             body.run(world);
           }

@@ -67,7 +67,7 @@ public class RequestBenchmark {
   /** Reads the request. */
   @Benchmark
   public RequestDispatcher.Incoming produce() throws MalformedRequestException {
-    return requests.read(frame.rewind(), wire.session, 0, RequestBytes.MAX_HEAP_BYTES);
+    return requests.parseRequest(frame.rewind(), wire.session, 0, RequestBytes.MAX_HEAP_BYTES);
   }
 
   /** Says that produce requests are served. */

@@ -33,20 +33,20 @@ final class Wire {
     public void startWriter() {}
 
     @Override
-    public void guestComes() {}
+    public void registerHandlerThread() {}
 
     @Override
-    public void guestWrites(PendingCall call) {
+    public void writeOnHandlerThread(PendingCall call) {
       throw new IllegalStateException("an answer that nobody waited for");
     }
 
     @Override
-    public void full() {}
+    public void onQueueFull() {}
 
     @Override
-    public void drained() {}
+    public void onQueueDrained() {}
 
     @Override
-    public void tell(List<Runnable> actions) {}
+    public void runCallbacks(List<Runnable> actions) {}
   }
 }

@@ -106,7 +106,8 @@ public final class AuditLog {
       return Optional.empty();
     }
     String line =
-        "%s at %s %s".formatted(client.principal(), client.place(), describeChanges(changes));
+        "%s at %s %s"
+            .formatted(client.principal(), client.addressForLog(), describeChanges(changes));
     String safe = Printable.line(line, MAX_LENGTH);
     return Optional.of(
         before.getAsLong() == 0

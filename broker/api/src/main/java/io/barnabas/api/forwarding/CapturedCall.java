@@ -56,12 +56,12 @@ final class CapturedCall implements Call {
 
   /** Not supported: the connection from another node carries the requests of many clients. */
   @Override
-  public void holdUntil(CompletionStage<?> done) {
+  public void pauseReadingUntil(CompletionStage<?> done) {
     throw new UnsupportedOperationException("The node that has the client's connection holds it");
   }
 
   @Override
-  public void holdFor(long nanos) {
+  public void pauseReadingFor(long nanos) {
     throw new UnsupportedOperationException("The node that has the client's connection holds it");
   }
 

@@ -220,7 +220,7 @@ final class ForwardedRequest {
    * @throws UnsupportedVersionException if no common version can express the request
    */
   private EnvelopeRequestData envelope(PeerVersions versions) {
-    short known = versions.newest(request.api(), request.version());
+    short known = versions.newestCommonVersion(request.api(), request.version());
     ByteBuffer bytes = enclosed;
     if (bytes == null || known != enclosedVersion) {
       bytes = EnclosedRequest.write(request.api(), known, request.clientId(), request.message());

@@ -108,14 +108,15 @@ public record SaslLogins(
       throws RefusedAuthenticationException, SaslException {
     // Read before the exchange, so that a concurrent password change invalidates this login.
     Optional<StoredScramCredential> stored = storedScramCredential(credentials, mechanism);
-    SaslExchange exchange = servers(listener).begin(mechanism).orElseThrow();
+    SaslExchange exchange = servers(listener).beginExchange(mechanism).orElseThrow();
     switch (credentials) {
       case Token given -> {
         byte[] message = ("n,,\1auth=Bearer " + given.token().value() + "\1\1").getBytes(UTF_8);
         exchange.respond(message, message.length);
       }
       case UserPassword given -> {
-        SaslClient client = new SaslUser(mechanism, given.user(), given.password()).begin();
+        SaslClient client =
+            new SaslUser(mechanism, given.user(), given.password()).createSaslClient();
         byte[] challenge = new byte[0];
         while (!exchange.isComplete()) {
           byte[] message = client.evaluateChallenge(challenge);

@@ -90,7 +90,7 @@ final class OperationService {
         known.map(each -> admit(each, request, call)).orElseGet(() -> unknown(request));
     if (known.filter(Operation::isForwarded).isEmpty()) {
       // Only a client's own connection is paused: a forwarding connection is shared by clients.
-      call.holdUntil(result.exceptionally(_ -> new byte[0]));
+      call.pauseReadingUntil(result.exceptionally(_ -> new byte[0]));
     }
     Futures.respond(
         call,
@@ -118,7 +118,7 @@ final class OperationService {
       return refusal(
           Errors.INVALID_REQUEST, "A query may have at most %s bytes.".formatted(maxRequestBytes));
     }
-    String user = call.client().user();
+    String user = call.client().heapLimitKey();
     if (!lock.locked(() -> takePlace(user))) {
       return refusal(
           Errors.THROTTLING_QUOTA_EXCEEDED, "This node is busy with other queries. Try again.");

@@ -93,7 +93,8 @@ final class OperationTable {
     @Override
     public void handle(DescribeClusterRequestData request, Call call) {
       boolean isForNodes = known.filter(each -> each.acl().equals(OperationAcl.NODES)).isPresent();
-      OperationService service = isForNodes && call.access().mayBeNode() ? ofNodes : shared;
+      OperationService service =
+          isForNodes && call.access().hasClusterActionUnlogged() ? ofNodes : shared;
       next.handle(
           request,
           new InterceptedCall(

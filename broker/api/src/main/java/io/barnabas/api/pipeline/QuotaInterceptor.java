@@ -62,7 +62,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
   public void handle(Q request, Call call) {
     Call pausing = OF_CONTROLLER.contains(api()) ? throttleAsResponseSays(call) : call;
     Optional<Quota> quota =
-        claimsToBeFromNode(request) && call.access().mayBeNode()
+        claimsToBeFromNode(request) && call.access().hasClusterActionUnlogged()
             ? Optional.empty()
             : quotas.find(QuotaKind.REQUEST, call);
     if (quota.isEmpty()) {
@@ -112,7 +112,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
   }
 
   private Call throttleCall(Call call, long pauseNanos) {
-    call.holdFor(pauseNanos);
+    call.pauseReadingFor(pauseNanos);
     int pauseMs = (int) TimeUnit.NANOSECONDS.toMillis(pauseNanos);
     return new InterceptedCall(
         call,
@@ -128,7 +128,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
         response -> {
           int pauseMs = ThrottleTime.of(response).map(field -> field.get(response)).orElse(0);
           if (pauseMs > 0) {
-            call.holdFor(TimeUnit.MILLISECONDS.toNanos(Math.min(pauseMs, MAX_PAUSE_MS)));
+            call.pauseReadingFor(TimeUnit.MILLISECONDS.toNanos(Math.min(pauseMs, MAX_PAUSE_MS)));
           }
           call.respond(response);
         });

@@ -77,6 +77,9 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
         limits.perSecond(),
         limits.ofListeners(),
         new ConnectionRateLimits.OfHosts(
-            limits.ofHosts().most(), limits.ofHosts().mostOf(), ofOthers, byHost));
+            limits.ofHosts().maxConnections(),
+            limits.ofHosts().maxConnectionsByHost(),
+            ofOthers,
+            byHost));
   }
 }

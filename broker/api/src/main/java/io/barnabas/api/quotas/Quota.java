@@ -37,6 +37,7 @@ public final class Quota {
 
   /**
    * Charges an amount against the quota. A negative amount is a refund.
+   *
    * @return the nanoseconds until the client is within its quota again; 0 if it is now
    */
   public long take(double amount) {
@@ -51,6 +52,7 @@ public final class Quota {
   /**
    * Checks whether a connection may fetch records now. Connections that share a quota take turns,
    * and a successful check uses up the turn.
+   *
    * @return the nanoseconds until the connection's turn; 0 if it may fetch now
    */
   public long claimTurn(long connectionId) {
@@ -72,13 +74,14 @@ public final class Quota {
   /**
    * Caps the owed time at the longest pause for this kind of quota, and records the pause for
    * metrics and reports.
+   *
    * @return the nanoseconds for which the caller must pause the client; 0 if none
    */
   public long pause(long owedNanos) {
     long pauseNanos = Math.min(owedNanos, kind.maxPauseNanos());
     if (pauseNanos > 0) {
       bucket.recordThrottle(clock.nanoTime(), pauseNanos);
-      client.throttled(kind.key(), perSecond, pauseNanos);
+      client.recordThrottle(kind.key(), perSecond, pauseNanos);
     }
     return pauseNanos;
   }

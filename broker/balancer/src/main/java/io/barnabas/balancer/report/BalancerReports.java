@@ -86,7 +86,7 @@ public record BalancerReports(
 
   /** The topics that a caller may see in these reports. */
   private static Predicate<String> shownTo(Access access) {
-    return name -> access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
+    return name -> access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
   }
 
   private BalancerReport report(BalancerQuery query, Predicate<String> shows) {

@@ -85,7 +85,7 @@ record DeadLetterAcls(
 
   private CompletableFuture<Optional<Response>> checkSources(AlteredConfigs group) {
     if (image.topicIds().keySet().stream()
-        .allMatch(topic -> access.shows(AclOperation.READ, ResourceType.TOPIC, topic))) {
+        .allMatch(topic -> access.allowsInListing(AclOperation.READ, ResourceType.TOPIC, topic))) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return topicsOfGroup

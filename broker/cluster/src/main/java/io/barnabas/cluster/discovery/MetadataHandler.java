@@ -112,7 +112,8 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     }
 
     boolean mayCreate(String topic) {
-      return access.shows(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+      return access.allowsInListing(
+              AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
           || access.allows(AclOperation.CREATE, ResourceType.TOPIC, topic);
     }
   }

@@ -68,7 +68,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   public void handle(CreateTopicsRequestData request, Call call) {
     Access access = call.access();
     boolean mayCreateAll =
-        access.shows(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+        access.allowsInListing(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     List<CreateTopics.NewTopic> topics = new ArrayList<>();
     List<CreatableTopicResult> forbidden = new ArrayList<>();
     for (CreatableTopic topic : request.topics()) {
@@ -156,7 +156,8 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
               .setErrorMessage(result.message().orElse(null));
       boolean isCreated = result.error() == Errors.NONE;
       if (isCreated
-          && !access.shows(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, result.name())) {
+          && !access.allowsInListing(
+              AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, result.name())) {
         topic.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
       } else {
         topic

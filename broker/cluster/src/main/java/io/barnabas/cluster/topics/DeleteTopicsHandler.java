@@ -133,7 +133,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
 
   private static Verdict verdict(Named topic, ClusterImage image, Access access) {
     boolean byId = topic.name().isEmpty();
-    if (access.shows(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+    if (access.allowsInListing(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
       return Verdict.ALLOWED;
     }
     // The command refuses a topic that has both a name and an id.
@@ -148,7 +148,8 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
       return Verdict.HIDDEN;
     }
     if (image.topicByName(name.get()).isEmpty()) {
-      boolean mayDelete = access.shows(AclOperation.DELETE, ResourceType.TOPIC, name.get());
+      boolean mayDelete =
+          access.allowsInListing(AclOperation.DELETE, ResourceType.TOPIC, name.get());
       return mayDelete ? Verdict.ALLOWED : Verdict.UNKNOWN;
     }
     boolean mayDelete = access.allows(AclOperation.DELETE, ResourceType.TOPIC, name.get());

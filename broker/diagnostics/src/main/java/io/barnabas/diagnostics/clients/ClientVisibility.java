@@ -28,7 +28,7 @@ record ClientVisibility(String principal, Access access, boolean seesCluster) {
     return new ClientVisibility(
         call.client().principal().toString(),
         access,
-        access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME));
+        access.allowsInListing(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME));
   }
 
   boolean sees(ClientKey client) {
@@ -65,7 +65,7 @@ record ClientVisibility(String principal, Access access, boolean seesCluster) {
   private boolean sees(Refusal.Resource resource) {
     ResourceType type = ResourceType.valueOf(resource.type());
     return type == ResourceType.CLUSTER
-        || access.shows(AclOperation.DESCRIBE, type, resource.name());
+        || access.allowsInListing(AclOperation.DESCRIBE, type, resource.name());
   }
 
   private Denial visiblePart(Denial denial) {

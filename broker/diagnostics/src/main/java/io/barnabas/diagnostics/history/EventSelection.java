@@ -81,13 +81,14 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
     boolean withNodes =
         query.topic().isEmpty()
             && query.partition().isEmpty()
-            && access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+            && access.allowsInListing(
+                AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     return Stream.concat(
         withNodes ? history.ofNodes() : Stream.empty(),
         history.ofPartitions(
             topic ->
                 query.topic().orElse(topic).equals(topic)
-                    && access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
+                    && access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
             query.partition()));
   }
 

@@ -36,7 +36,8 @@ public record HistoryFeature(Supplier<ClusterHistory> history) implements Featur
     ClusterHistory now = history.get();
     List<Event> all =
         query.partitions().stream()
-            .filter(each -> access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, each.topic()))
+            .filter(each ->
+                access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, each.topic()))
             .flatMap(
                 each -> now.ofPartitions(each.topic()::equals, OptionalInt.of(each.partition())))
             .filter(StoredEvent::isCurrent)

@@ -40,7 +40,9 @@ class ClientsFeatureTest {
   }
 
   private TrackedClient connect(String user, String host, String id) {
-    return table.track().received(client(user, host), id, ApiKeys.PRODUCE, clock.nanoTime());
+    return table
+        .newConnectionTracker()
+        .recordRequest(client(user, host), id, ApiKeys.PRODUCE, clock.nanoTime());
   }
 
   private ClientsReport ask(ClientsQuery query, Access access) {
@@ -57,16 +59,18 @@ class ClientsFeatureTest {
   private static RefusedRequest denial(String topic) {
     DenyingAcl acl = new DenyingAcl("User:*", "*", "WRITE", "rule-name", true);
     return RefusedRequest.of(ApiKeys.PRODUCE, Errors.TOPIC_AUTHORIZATION_FAILED)
-        .on(Optional.of(topic), 0)
-        .saying("Not for " + topic)
-        .by(new Denial("WRITE", Refusal.Reason.DENIED_BY_ACL, Optional.of(acl)));
+        .withResource(Optional.of(topic), 0)
+        .withMessage("Not for " + topic)
+        .withDenial(new Denial("WRITE", Refusal.Reason.DENIED_BY_ACL, Optional.of(acl)));
   }
 
   @Test
   void withoutDescribeOnTheClusterOnlyOwnClientsShowAndNoAcl() {
-    connect("ANONYMOUS", "mine", "own").refused(denial("orders"));
+    connect("ANONYMOUS", "mine", "own").recordRefusal(denial("orders"));
     connect("bob", "bobs-host", "foreign");
-    table.track().failed(client("ANONYMOUS", "failing-host"), Cause.TLS_FAILED, "no TLS");
+    table
+        .newConnectionTracker()
+        .recordFailure(client("ANONYMOUS", "failing-host"), Cause.TLS_FAILED, "no TLS");
 
     assertThat(Json.of(ask(ClientsQuery.all(), Access.UNLIMITED)))
         .contains("bobs-host", "failing-host", "rule-name", "DENIED_BY_ACL");
@@ -81,9 +85,9 @@ class ClientsFeatureTest {
   @Test
   void aTopicWithoutDescribeIsNeitherNamedNorFoundByAFilter() {
     TrackedClient client = connect("ANONYMOUS", "mine", "own");
-    client.produced("secret", 1);
-    client.fetched("secret", 0, 0, 1, false);
-    client.refused(denial("secret"));
+    client.recordProduce("secret", 1);
+    client.recordFetch("secret", 0, 0, 1, false);
+    client.recordRefusal(denial("secret"));
     Access access = (_, _, name) -> !name.equals("secret");
 
     assertThat(Json.of(ask(ClientsQuery.all(), access)))
@@ -95,9 +99,9 @@ class ClientsFeatureTest {
   @Test
   void filtersSelectClientsAndTheBusiestComeFirst() {
     String longId = "c".repeat(1_000);
-    connect("alice", "one", "a").produced("orders", 10);
-    connect("alice", "two", "b").fetched("orders", 0, 0, 20, false);
-    connect("alice", "two", longId).refused(denial("other"));
+    connect("alice", "one", "a").recordProduce("orders", 10);
+    connect("alice", "two", "b").recordFetch("orders", 0, 0, 20, false);
+    connect("alice", "two", longId).recordRefusal(denial("other"));
 
     assertThat(ids(ClientsQuery.top(2))).containsExactly("b", "a");
     assertThat(ask(ClientsQuery.top(2), Access.UNLIMITED).omitted()).isEqualTo(1);
@@ -113,7 +117,7 @@ class ClientsFeatureTest {
     for (int id = 0; id < 10; id++) {
       TrackedClient client = connect("alice", "one", "wide-" + id);
       for (int partition = 0; partition < 20_000; partition++) {
-        client.fetched("orders", partition, Long.MAX_VALUE, 1, false);
+        client.recordFetch("orders", partition, Long.MAX_VALUE, 1, false);
       }
     }
     ClientsReport report = ask(ClientsQuery.all().includingPartitions(), Access.UNLIMITED);

@@ -86,7 +86,7 @@ public final class GroupReporters {
   }
 
   private static Predicate<String> visible(Access access, ResourceType type) {
-    return name -> access.shows(AclOperation.DESCRIBE, type, name);
+    return name -> access.allowsInListing(AclOperation.DESCRIBE, type, name);
   }
 
   private static void checkAccess(Access access, String group) {

@@ -51,7 +51,8 @@ final class RecordTimes {
       RecordTimesQuery query, ClusterImage image, Access access) {
     List<Position> positions =
         query.offsets().entrySet().stream()
-            .filter(it -> access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, it.getKey()))
+            .filter(it ->
+                access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, it.getKey()))
             .flatMap(topic -> led(topic.getKey(), topic.getValue(), image).stream())
             .limit(RecordTimesQuery.MAX_PARTITIONS)
             .toList();

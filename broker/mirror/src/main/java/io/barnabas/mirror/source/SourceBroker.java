@@ -50,7 +50,7 @@ public final class SourceBroker implements AutoCloseable {
       throws IOException {
     try {
       return response.cast(
-          line.askAsClient(address, api, (short) newestVersion, request, MAX_WAIT_MS));
+          line.sendAndReceiveAsClient(address, api, (short) newestVersion, request, MAX_WAIT_MS));
     } catch (IOException e) {
       throw new IOException(
           Printable.line(String.valueOf(e.getMessage()), MAX_ERROR_CHARACTERS), e);

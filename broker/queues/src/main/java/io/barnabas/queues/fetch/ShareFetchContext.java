@@ -55,7 +55,8 @@ public record ShareFetchContext(
         .get()
         .topicById(key.topicId())
         .filter(topic -> topic.partitions().containsKey(key.partition()))
-        .filter(topic -> call.access().shows(AclOperation.READ, ResourceType.TOPIC, topic.name()))
+        .filter(topic ->
+            call.access().allowsInListing(AclOperation.READ, ResourceType.TOPIC, topic.name()))
         .isPresent();
   }
 
@@ -87,7 +88,7 @@ public record ShareFetchContext(
                 call.close("The response could not be built");
                 return;
               }
-              call.respondHere(response);
+              call.respondOnCurrentThread(response);
             });
   }
 }

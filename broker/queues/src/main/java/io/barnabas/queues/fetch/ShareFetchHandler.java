@@ -87,7 +87,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
                   .map(each -> charge(each, connectionId, owedNanos, response.sizeBytes()))
                   .orElse(0L);
           if (pauseNanos > 0) {
-            call.holdFor(pauseNanos);
+            call.pauseReadingFor(pauseNanos);
           }
           return response
               .build(session.lockDurationMs())
@@ -135,7 +135,8 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
   /** A request names a partition without acknowledgements only to add it to the session. */
   private static void awaitAdded(
       ShareFetchContext parts, ShareFetchRequestData request, Call call) {
-    ReplicaLookup lookup = parts.replicas().lookup(call.client().hasConnection(), call::waited);
+    ReplicaLookup lookup =
+        parts.replicas().lookup(call.client().hasConnection(), call::recordRemoteWait);
     for (var topic : request.topics()) {
       for (var partition : topic.partitions()) {
         if (partition.acknowledgementBatches().isEmpty()) {

@@ -72,7 +72,8 @@ final class ShareFetchResponseBuilder {
     isComplete = delivery.isLast();
     parts.replicas().traffic().add(topic, TrafficCounters.Kind.BYTES_OUT, bytes);
     call.activity()
-        .fetched(topic, key.partition(), delivery.ranges().getFirst().firstOffset(), bytes, false);
+        .recordFetch(
+            topic, key.partition(), delivery.ranges().getFirst().firstOffset(), bytes, false);
   }
 
   /** The partition's entry, which is added if it is missing. */

@@ -34,7 +34,7 @@ final class ShareGroupHeartbeatHandler extends Handler<ShareGroupHeartbeatReques
     } else {
       var command = new ShareCommand.Heartbeat(request, groups.clients().apply(call));
       CompletableFuture<ApiMessage> decided =
-          groups.coordinator().submit(request.groupId(), command, call.client().user());
+          groups.coordinator().submit(request.groupId(), command, call.client().heapLimitKey());
       Futures.respond(call, decided, response -> response, ShareGroupHeartbeatHandler::refusal);
     }
   }

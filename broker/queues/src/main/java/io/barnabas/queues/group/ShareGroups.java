@@ -61,7 +61,8 @@ public record ShareGroups(
       GroupCommand command,
       ApiMessage response,
       Function<Errors, ApiMessage> refusal) {
-    CompletableFuture<Errors> decided = coordinator.submit(group, command, call.client().user());
+    CompletableFuture<Errors> decided =
+        coordinator.submit(group, command, call.client().heapLimitKey());
     call.onDrain(() -> decided.complete(Errors.COORDINATOR_NOT_AVAILABLE));
     Futures.respond(
         call, decided, error -> error == Errors.NONE ? response : refusal.apply(error), refusal);

@@ -39,7 +39,7 @@ record FetchAuthorization(
     if (!isFollower) {
       return partition -> AccessChecks.require(current, AclOperation.READ, topic(partition));
     }
-    boolean isNode = current.allowsAsNode();
+    boolean isNode = current.allowsClusterAction();
     return partition -> {
       if (!isNode) {
         throw new TopicAuthorizationException(Errors.TOPIC_AUTHORIZATION_FAILED.message());

@@ -163,7 +163,8 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     // A follower asks again, and its other partitions must not wait.
     if (!follower
         && result.lacksReplicas()
-        && result.awaitReplicas(replicas.lookup(call.client().hasConnection(), call::waited))) {
+        && result.awaitReplicas(
+            replicas.lookup(call.client().hasConnection(), call::recordRemoteWait))) {
       result.close();
       result = source.readFirst();
     }
@@ -242,6 +243,6 @@ public final class FetchHandler extends Handler<FetchRequestData> {
           case FetchContext.Incremental incremental -> builder.incremental(incremental, result);
           case FetchContext.Refused(Errors error) -> FetchResponseBuilder.refusal(error, 0);
         };
-    call.respondHere(response);
+    call.respondOnCurrentThread(response);
   }
 }

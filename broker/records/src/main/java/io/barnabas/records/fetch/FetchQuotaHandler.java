@@ -60,7 +60,7 @@ public final class FetchQuotaHandler extends Handler<FetchRequestData> {
           if (message instanceof FetchResponseData response) {
             long pauseNanos = quota.pause(owedNanos.applyAsLong(response));
             if (pauseNanos > 0) {
-              call.holdFor(pauseNanos);
+              call.pauseReadingFor(pauseNanos);
               response.setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
             }
           }

@@ -248,14 +248,15 @@ final class FetchResult implements FetchSource.Result {
       ReplicaRead read = reads[i];
       if (replica != null && read != null) {
         int sentBytes = read.records().sizeBytes();
-        client.fetched(
+        client.recordFetch(
             replica.id().topic(), index, offset, sentBytes, offset >= read.readableEnd());
       } else {
-        client.refused(
+        client.recordRefusal(
             RefusedRequest.of(ApiKeys.FETCH, error(i))
-                .on(partition.topic(), index)
-                .at(offset)
-                .saying(error(i) == Errors.OFFSET_OUT_OF_RANGE ? partition.foundRange() : null));
+                .withResource(partition.topic(), index)
+                .withOffset(offset)
+                .withMessage(
+                    error(i) == Errors.OFFSET_OUT_OF_RANGE ? partition.foundRange() : null));
       }
     }
   }

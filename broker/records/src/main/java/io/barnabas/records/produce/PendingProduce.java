@@ -99,7 +99,7 @@ final class PendingProduce {
    * Sends the response as soon as all appends are acknowledged. The handler must have filled it in.
    */
   void start(Clock clock, int timeoutMs) {
-    if (waitsForFollowers && call.activity().claimSample()) {
+    if (waitsForFollowers && call.activity().tryClaimWriteSample()) {
       sample = new WaitSample(clock);
       awaited.getLast().ticket.whenFlushed(sample);
     }
@@ -210,7 +210,7 @@ final class PendingProduce {
       Errors error = outcome;
       partition.setErrorCode(error.code());
       if (error != Errors.NONE) {
-        call.activity().refused(RefusedWrites.afterAppend(topic, partition.index(), error));
+        call.activity().recordRefusal(RefusedWrites.afterAppend(topic, partition.index(), error));
       }
     }
   }

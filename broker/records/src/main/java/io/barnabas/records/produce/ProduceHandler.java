@@ -120,7 +120,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         new Request(
             data,
             call,
-            replicas.lookup(call.client().hasConnection(), call::waited),
+            replicas.lookup(call.client().hasConnection(), call::recordRemoteWait),
             world.clock().nanoTime() + NEWS_NANOS);
     if (!isTransactional(data)) {
       appendInBurst(request, _ -> Optional.empty());
@@ -161,7 +161,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       return;
     }
     CompletableFuture<Void> appended = new CompletableFuture<>();
-    call.holdUntil(appended);
+    call.pauseReadingUntil(appended);
     // The thread that brings the coordinator's response must not write to files.
     CompletableFuture<Void> _ =
         verified.thenAccept(batches ->
@@ -221,8 +221,8 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   /** Only for the handler's own thread. */
   private void appendInBurst(Request request, Guards guards) {
     Call call = request.call();
-    if (append(request, call::afterBurst, guards).waitsForFollowers()) {
-      call.awaitsFollowers();
+    if (append(request, call::runAfterProduceBurst, guards).waitsForFollowers()) {
+      call.markAwaitingReplication();
     }
   }
 
@@ -293,7 +293,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         check.get().appended();
       }
       count(replica, sizeBytes, ticket.appended());
-      pending.call().activity().produced(replica.id().topic(), sizeBytes);
+      pending.call().activity().recordProduce(replica.id().topic(), sizeBytes);
       response
           .setBaseOffset(ticket.appended().firstOffset())
           .setLogAppendTimeMs(ticket.appended().logAppendTimeMs())
@@ -320,7 +320,8 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   private void note(
       Call call, TopicProduceData topic, PartitionProduceResponse refusal, ApiException reason) {
     Errors error = Errors.forCode(refusal.errorCode());
-    call.activity().refused(RefusedWrites.of(name(topic, call), refusal.index(), error, reason));
+    call.activity()
+        .recordRefusal(RefusedWrites.of(name(topic, call), refusal.index(), error, reason));
   }
 
   /** Empty if the request has an unknown topic id. */

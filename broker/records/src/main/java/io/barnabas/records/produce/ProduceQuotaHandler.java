@@ -36,7 +36,7 @@ public final class ProduceQuotaHandler extends Handler<ProduceRequestData> {
       handler.handle(request, call);
       return;
     }
-    call.holdFor(pauseNanos);
+    call.pauseReadingFor(pauseNanos);
     handler.handle(
         request,
         new InterceptedCall(

@@ -17,8 +17,8 @@ final class RefusedWrites {
   static RefusedRequest of(
       Optional<String> topic, int partition, Errors error, ApiException reason) {
     return RefusedRequest.of(ApiKeys.PRODUCE, error)
-        .on(topic, partition)
-        .saying(isDiskFull(reason) ? Refusal.DISK_FULL : ErrorMessages.messageOf(reason));
+        .withResource(topic, partition)
+        .withMessage(isDiskFull(reason) ? Refusal.DISK_FULL : ErrorMessages.messageOf(reason));
   }
 
   /** The log and the operating system say so only in words, which also name files. */
@@ -31,8 +31,8 @@ final class RefusedWrites {
   /** A write that was appended, but not acknowledged. */
   static RefusedRequest afterAppend(String topic, int partition, Errors outcome) {
     return RefusedRequest.of(ApiKeys.PRODUCE, outcome)
-        .on(Optional.of(topic), partition)
-        .saying(
+        .withResource(Optional.of(topic), partition)
+        .withMessage(
             switch (outcome) {
               case REQUEST_TIMED_OUT ->
                   "The leader's disk or a follower did not have the records within the request's"

@@ -36,6 +36,6 @@ final class WaitSample implements AppendListener {
     isOver = true;
     long nanos = clock.nanoTime() - beganNanos;
     long forDiskNanos = Math.min(diskNanos, nanos);
-    client.waited(forDiskNanos, nanos - forDiskNanos);
+    client.recordWriteWait(forDiskNanos, nanos - forDiskNanos);
   }
 }

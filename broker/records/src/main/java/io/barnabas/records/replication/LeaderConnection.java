@@ -73,7 +73,8 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
       InetSocketAddress to = address();
       FetchRequestData request = session.request(order, Math.max(1, open.size()));
       FetchResponseData response =
-          (FetchResponseData) line.ask(to, ApiKeys.FETCH, VERSION, request, order.maxWaitMs());
+          (FetchResponseData)
+              line.sendAndReceive(to, ApiKeys.FETCH, VERSION, request, order.maxWaitMs());
       List<FetchedPartition> fetched = take(response);
       responded = true;
       return fetched;
@@ -87,7 +88,9 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
 
   @Override
   public void keepOpen() throws IOException {
-    var _ = line.ask(address(), ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData(), 0);
+    var _ =
+        line.sendAndReceive(
+            address(), ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData(), 0);
   }
 
   private InetSocketAddress address() throws IOException {
@@ -111,7 +114,7 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
 
   @Override
   public void reset() {
-    line.breakIn();
+    line.abortRequest();
   }
 
   @Override

@@ -281,7 +281,7 @@ record OutsideCall(
             AclOperation.WRITE,
             AclOperation.DELETE,
             AclOperation.ALTER)
-        .anyMatch(operation -> access.allowsSome(operation, ResourceType.TOPIC));
+        .anyMatch(operation -> access.allowsOnAnyResource(operation, ResourceType.TOPIC));
   }
 
   /** A user that can read no schema must not make the node send requests. */

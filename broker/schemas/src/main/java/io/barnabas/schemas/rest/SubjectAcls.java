@@ -54,8 +54,8 @@ public record SubjectAcls(Access access) {
 
   /** Whether the client may consume or produce with the subject's schemas. */
   boolean uses(String subject) {
-    return access.shows(AclOperation.READ, ResourceType.TOPIC, topicOf(subject))
-        || access.shows(AclOperation.WRITE, ResourceType.TOPIC, topicOf(subject));
+    return access.allowsInListing(AclOperation.READ, ResourceType.TOPIC, topicOf(subject))
+        || access.allowsInListing(AclOperation.WRITE, ResourceType.TOPIC, topicOf(subject));
   }
 
   boolean shows(Identified schema) {

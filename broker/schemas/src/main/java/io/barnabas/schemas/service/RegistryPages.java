@@ -86,7 +86,7 @@ public final class RegistryPages implements HttpServer.Pages {
       refuseWebPages(request.head(), client);
       try (HeapLease held = HeapLease.of(heap)) {
         SchemaResponse response = serve(request, body(request, held), reply, client);
-        if (request.head().isReading()) {
+        if (request.head().isGetOrHead()) {
           growTo(2L * response.body().length(), 0, held);
         } else {
           // The change may be made, so it must not be refused.
@@ -117,12 +117,12 @@ public final class RegistryPages implements HttpServer.Pages {
    * by DNS rebinding under its own name. Programs reach other than loopback addresses by any name.
    */
   private void refuseWebPages(RequestHead head, Client client) {
-    if (head.header("origin").isPresent() && !head.isReading()) {
+    if (head.header("origin").isPresent() && !head.isGetOrHead()) {
       throw ErrorCode.DENIED.because("The registry takes no changes from web pages.");
     }
     InetAddress bound = http.listener().localAddress().getAddress();
     boolean isBrowser =
-        head.header("accept-language").isPresent() || head.mentions("user-agent", "mozilla/");
+        head.header("accept-language").isPresent() || head.headerContains("user-agent", "mozilla/");
     if (client.principal().equals(KafkaPrincipal.ANONYMOUS)
         && (isBrowser || (bound != null && bound.isLoopbackAddress()))
         && head.hasPublicHostName()
@@ -145,12 +145,12 @@ public final class RegistryPages implements HttpServer.Pages {
     // The head was read as Latin-1, and curl does not escape other letters.
     SchemaRequest sent =
         new SchemaRequest(
-            head.isReading() ? "GET" : head.method(),
+            head.isGetOrHead() ? "GET" : head.method(),
             new String(path.getBytes(StandardCharsets.ISO_8859_1), UTF_8),
             body);
-    return reply.whileAtWork(() ->
+    return reply.runProtectedFromEviction(() ->
         service.serve(
-            new RestRequest(sent, head.mentions(TAKES_NEW_FIELDS, "true")),
+            new RestRequest(sent, head.headerContains(TAKES_NEW_FIELDS, "true")),
             client,
             PATIENCE_NANOS));
   }
@@ -185,14 +185,14 @@ public final class RegistryPages implements HttpServer.Pages {
   private void send(SchemaResponse response, Request request, Reply reply) throws IOException {
     counters.count(SchemaStats.RESPONSES, Integer.toString(response.status())).increment();
     if (response.status() == ErrorCode.UNAUTHENTICATED.status()) {
-      reply.header("WWW-Authenticate", "Basic realm=\"Barnabas\"");
+      reply.addHeader("WWW-Authenticate", "Basic realm=\"Barnabas\"");
     }
-    reply.header("X-Content-Type-Options", "nosniff");
+    reply.addHeader("X-Content-Type-Options", "nosniff");
     List<String> accepted =
         Stream.of(request.head().header("accept").orElse("").split(",", -1))
             .map(RegistryPages::mediaType)
             .toList();
-    reply.whole(
+    reply.sendWhole(
         response.status(),
         TYPES.stream().filter(accepted::contains).findFirst().orElse(V1),
         response.body().getBytes(UTF_8));

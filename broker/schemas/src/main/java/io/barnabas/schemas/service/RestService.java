@@ -146,7 +146,7 @@ public final class RestService {
     }
     try {
       Outcome written =
-          forwarder.write(new SchemaWrite(decision.request(), Optional.of(client.user())));
+          forwarder.write(new SchemaWrite(decision.request(), Optional.of(client.heapLimitKey())));
       written.change().ifPresent(change -> audit(client, change, Errors.NONE));
       // So that this node's next response has the change, even if the leader fails now.
       var _ = follower.caughtUp();

@@ -180,7 +180,7 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
       throw new NotEnoughReplicasException(
           Refusal.SCHEMA_CHECK + "the registry cannot tell now. " + e.getMessage());
     } finally {
-      call.waited(world.clock().nanoTime() - beganNanos);
+      call.recordRemoteWait(world.clock().nanoTime() - beganNanos);
     }
   }
 
@@ -189,10 +189,10 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
     if (counted.isPresent()) {
       world.counters().count(SchemaStats.INVALID_RECORDS, "counted").add(countedRecords);
       call.activity()
-          .refused(
+          .recordRefusal(
               RefusedRequest.of(ApiKeys.PRODUCE, Errors.NONE)
-                  .on(Optional.of(partition.topic()), partition.partition())
-                  .saying(counted.get()));
+                  .withResource(Optional.of(partition.topic()), partition.partition())
+                  .withMessage(counted.get()));
     }
   }
 }

@@ -60,7 +60,7 @@ class OutsideCallTest {
       }
 
       @Override
-      public boolean allowsSome(AclOperation operation, ResourceType type) {
+      public boolean allowsOnAnyResource(AclOperation operation, ResourceType type) {
         return true;
       }
     };

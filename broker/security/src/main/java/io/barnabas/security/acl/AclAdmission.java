@@ -114,7 +114,7 @@ public final class AclAdmission implements Admission {
 
   private static boolean allows(Access access, AclOperation onCluster) {
     return onCluster == AclOperation.CLUSTER_ACTION
-        ? access.allowsAsNode()
+        ? access.allowsClusterAction()
         : access.allowsOnCluster(onCluster);
   }
 
@@ -178,7 +178,7 @@ public final class AclAdmission implements Admission {
     }
 
     @Override
-    public boolean allowsAsNode() {
+    public boolean allowsClusterAction() {
       Verdict verdict = clusterAction();
       boolean isNode = verdict.isAllowed() && nodes.includes(client);
       if (!isNode) {
@@ -188,7 +188,7 @@ public final class AclAdmission implements Admission {
     }
 
     @Override
-    public boolean mayBeNode() {
+    public boolean hasClusterActionUnlogged() {
       return !enforces || (nodes.includes(client) && clusterAction().isAllowed());
     }
 
@@ -199,7 +199,7 @@ public final class AclAdmission implements Admission {
     private void refused(AclOperation operation, ResourceType type, String name, Verdict verdict) {
       refusals.line(subject(), operation, type, name, verdict).ifPresent(LOG::info);
       if (enforces) {
-        activity.refused(DenialDescriber.of(api, operation, type, name, verdict));
+        activity.recordRefusal(DenialDescriber.of(api, operation, type, name, verdict));
       }
       if (enforces && audit.isOn()) {
         audit.recordRefusal(record(operation, type, name, verdict));
@@ -219,7 +219,7 @@ public final class AclAdmission implements Admission {
     }
 
     @Override
-    public boolean shows(AclOperation operation, ResourceType type, String name) {
+    public boolean allowsInListing(AclOperation operation, ResourceType type, String name) {
       return !enforces || authorizer.decide(security, subject(), operation, type, name).isAllowed();
     }
 
@@ -230,7 +230,7 @@ public final class AclAdmission implements Admission {
     }
 
     @Override
-    public boolean allowsSome(AclOperation operation, ResourceType type) {
+    public boolean allowsOnAnyResource(AclOperation operation, ResourceType type) {
       return !enforces || authorizer.allowsSome(security, subject(), operation, type);
     }
   }

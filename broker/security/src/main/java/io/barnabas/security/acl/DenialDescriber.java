@@ -28,8 +28,8 @@ final class DenialDescriber {
             ? Reason.NOT_A_NODE
             : acl.isPresent() ? Reason.DENIED_BY_ACL : Reason.NO_ACL_ALLOWS;
     return RefusedRequest.of(api, error(type))
-        .on(new Resource(type.name(), name))
-        .by(new Denial(operation.name(), reason, acl));
+        .withResource(new Resource(type.name(), name))
+        .withDenial(new Denial(operation.name(), reason, acl));
   }
 
   private static DenyingAcl acl(AclBinding rule) {

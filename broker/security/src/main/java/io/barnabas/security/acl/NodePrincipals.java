@@ -70,10 +70,10 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     if ("none".equals(tls.configs().get("ssl.client.auth"))) {
       return List.of(KafkaPrincipal.ANONYMOUS.toString());
     }
-    SslPrincipalMapper names = SslPrincipalMapper.fromRules(tls.nameRules());
+    SslPrincipalMapper names = SslPrincipalMapper.fromRules(tls.principalMappingRules());
     List<String> principals = new ArrayList<>();
     try {
-      KeyStore keys = TlsEngines.load(tls).keys();
+      KeyStore keys = TlsEngines.load(tls).keyStore();
       for (String alias : Collections.list(keys.aliases())) {
         if (keys.isKeyEntry(alias) && keys.getCertificate(alias) instanceof X509Certificate own) {
           principals.add("User:" + name(names, own.getSubjectX500Principal().getName()));

@@ -83,14 +83,14 @@ final class ControllerAcceptor implements SniffingListener.Sorter {
   }
 
   private Optional<Connection> toQuorum(Connection connection) {
-    targets.quorum().take(connection);
+    targets.quorum().acceptConnection(connection);
     return Optional.empty();
   }
 
   private Optional<Connection> withTls(Connection stream) throws IOException {
-    TlsConnection connection = tls.orElseThrow().accepted(stream);
+    TlsConnection connection = tls.orElseThrow().wrapAcceptedConnection(stream);
     try {
-      connection.settle();
+      connection.ensureHandshake();
       if (security.certificates().areDemanded()) {
         certificates.orElseThrow().check(connection.certificates());
       }
@@ -141,7 +141,7 @@ final class ControllerAcceptor implements SniffingListener.Sorter {
         if (asked.get().isReverse()) {
           targets.reverse().add(asked.get(), stream);
         } else {
-          targets.quorum().take(stream);
+          targets.quorum().acceptConnection(stream);
         }
       }
     } catch (IOException e) {

@@ -147,7 +147,7 @@ public final class ControllerPort implements AutoCloseable {
         used.connection(),
         connection -> {
           if (connection.protocol() == SniffedConnection.Protocol.HTTP2) {
-            streams.take(connection);
+            streams.acceptConnection(connection);
             return Optional.empty();
           }
           return Optional.of(
@@ -218,7 +218,7 @@ public final class ControllerPort implements AutoCloseable {
 
   /** Reads the keys and certificates again if they have changed. For one thread at a time. */
   public void renewCertificates() {
-    tls.ifPresent(TlsNetwork::renew);
+    tls.ifPresent(TlsNetwork::reloadCertificatesIfChanged);
     certificates.ifPresent(each -> each.renew(world.tasks()));
   }
 
@@ -275,7 +275,7 @@ public final class ControllerPort implements AutoCloseable {
   /** Leaves to gRPC what it can do itself, which is all that earlier releases take. */
   private final class QuorumDialer implements RatisStreams.Dialer {
     @Override
-    public boolean isFor(InetSocketAddress member) {
+    public boolean handlesAddress(InetSocketAddress member) {
       boolean isPlain = tls.isEmpty() && security.user().isEmpty();
       boolean isMutual =
           security.certificates().hasGrpcTls()

@@ -71,7 +71,9 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
             .collect(Collectors.toSet());
     SecuritySettings security = SecuritySettings.of(settings);
     superUsers = security.authorizer().superUsers();
-    names = SslPrincipalMapper.fromRules(security.controller().tls().orElseThrow().nameRules());
+    names =
+        SslPrincipalMapper.fromRules(
+            security.controller().tls().orElseThrow().principalMappingRules());
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), MAX_SUBJECTS);
   }
 

@@ -103,19 +103,19 @@ final class QuorumTls {
 
   /** Reads the files again if they have changed. For one thread at a time; waits for the disk. */
   void renew(TaskBoard tasks) {
-    files.renew(tasks, stores -> newest = managers(stores));
+    files.reloadIfChanged(tasks, stores -> newest = managers(stores));
   }
 
   private Loaded managers(TlsEngines stores) throws TlsException {
     TlsSettings settings = security.tls().orElseThrow();
     try {
-      X509ExtendedTrustManager trusted = trusted(stores.trusted());
+      X509ExtendedTrustManager trusted = trusted(stores.trustStore());
       return new Loaded(
-          keys(stores.keys(), settings.keyPassword()),
+          keys(stores.keyStore(), settings.keyPassword()),
           security.admitsOnlyNodes()
-              ? new NodesOnlyTrustManager(trusted, stores.keys(), node, world.clock())
+              ? new NodesOnlyTrustManager(trusted, stores.keyStore(), node, world.clock())
               : trusted,
-          suitsClients(stores.keys()));
+          suitsClients(stores.keyStore()));
     } catch (GeneralSecurityException e) {
       throw new TlsException(
           "The key and trust stores of the listener %s cannot be used: %s"

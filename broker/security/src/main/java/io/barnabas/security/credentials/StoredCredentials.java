@@ -31,7 +31,7 @@ public final class StoredCredentials implements ScramCredentials {
   }
 
   @Override
-  public boolean areKnown() {
+  public boolean areLoaded() {
     return image.isPresent();
   }
 

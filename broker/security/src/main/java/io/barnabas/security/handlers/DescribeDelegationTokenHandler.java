@@ -76,8 +76,8 @@ final class DescribeDelegationTokenHandler
   }
 
   private static boolean shows(Access access, String id, DelegationTokenImage token) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, id)
-        || access.shows(
+    return access.allowsInListing(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, id)
+        || access.allowsInListing(
             AclOperation.DESCRIBE_TOKENS, ResourceType.USER, user(token.owner()).toString());
   }
 

@@ -43,7 +43,7 @@ public final class CertificateReloader implements AutoCloseable {
 
   private void run() {
     while (signal.sleepUnlessClosed(PAUSE_NANOS)) {
-      networks.forEach(TlsNetwork::renew);
+      networks.forEach(TlsNetwork::reloadCertificatesIfChanged);
       port.ifPresent(ControllerPort::renewCertificates);
     }
   }

@@ -133,8 +133,10 @@ class AclAdmissionTest {
     assertThat(mayRead(access)).isTrue();
     assertThat(access.allows(AclOperation.CREATE_TOKENS, ResourceType.USER, "User:admin"))
         .isFalse();
-    assertThat(access.shows(AclOperation.DESCRIBE_TOKENS, ResourceType.USER, "User:admin"))
+    assertThat(
+            access.allowsInListing(AclOperation.DESCRIBE_TOKENS, ResourceType.USER, "User:admin"))
         .isFalse();
-    assertThat(access.shows(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, "id")).isFalse();
+    assertThat(access.allowsInListing(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, "id"))
+        .isFalse();
   }
 }

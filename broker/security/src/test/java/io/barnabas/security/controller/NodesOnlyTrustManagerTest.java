@@ -52,7 +52,7 @@ class NodesOnlyTrustManagerTest {
     ofClient.put("listeners", "SSL://n1:9092");
     NodeSettings parsed = SettingCatalog.of(SecuritySettings.ALL).parse(ofClient);
     TlsEngines shown = TlsEngines.load(SecuritySettings.of(parsed).tls("SSL").orElseThrow());
-    X509Certificate certificate = (X509Certificate) shown.keys().getCertificate("it");
+    X509Certificate certificate = (X509Certificate) shown.keyStore().getCertificate("it");
     ((X509TrustManager) tls.trusted())
         .checkClientTrusted(new X509Certificate[] {certificate}, "EC");
   }

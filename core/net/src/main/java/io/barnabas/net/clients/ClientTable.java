@@ -57,6 +57,7 @@ public final class ClientTable {
 
   /**
    * Creates an empty table.
+   *
    * @param heapBytes the maximum heap that the table may use
    */
   public ClientTable(Clock clock, long heapBytes) {
@@ -69,7 +70,7 @@ public final class ClientTable {
   /**
    * Creates the tracker through which a new connection records its client's activity in this table.
    */
-  public ConnectionTracker track() {
+  public ConnectionTracker newConnectionTracker() {
     return new ConnectionTracker(this);
   }
 
@@ -77,7 +78,7 @@ public final class ClientTable {
    * Adds a connection to the client's row and returns the row. Creates the row if it does not
    * exist.
    */
-  TrackedClient connect(Client client, String clientId, long nowNanos) {
+  TrackedClient addConnection(Client client, String clientId, long nowNanos) {
     ClientKey key =
         new ClientKey(
             clientId, client.principal().toString(), client.host(), client.listenerName());
@@ -86,55 +87,55 @@ public final class ClientTable {
     try {
       TrackedClient row =
           rows.computeIfAbsent(
-              key, _ -> new TrackedClient(key, client, nowNanos, topicBytes, this::resized));
-      row.connected(client);
+              key, _ -> new TrackedClient(key, client, nowNanos, topicBytes, this::onRowResized));
+      row.addConnection(client);
       return row;
     } finally {
       lock.unlock();
     }
   }
 
-  void failed(
+  void recordFailedConnection(
       Client client, Optional<String> clientId, FailedConnection.Cause cause, String message) {
     failures.add(client, clientId, cause, message, clock.nanoTime());
   }
 
-  private void resized(long moreBytes) {
+  private void onRowResized(long moreBytes) {
     lock.lock();
     try {
       rowsBytes += moreBytes;
       if (moreBytes > 0 && rowsBytes > maxRowsBytes) {
-        trim();
+        evictToFitLimit();
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private void trim() {
+  private void evictToFitLimit() {
     long nowNanos = clock.nanoTime();
     List<Usage> best =
-        expire(nowNanos).stream()
+        evictExpiredClients(nowNanos).stream()
             .sorted(
                 Comparator.comparing((Usage each) -> !each.isOpen())
-                    .thenComparing(each -> !each.hasArrived())
+                    .thenComparing(each -> !each.isPastBootstrap())
                     .thenComparingLong(each -> nowNanos - each.lastNanos()))
             .toList();
     List<Usage> byHost =
-        FairShare.order(
+        FairShare.interleaveByOwner(
             best,
             each -> List.of(each.client().key().principal(), each.client().key().host()),
             Usage::bytes);
     List<Usage> byPrincipal =
-        FairShare.order(byHost, each -> each.client().key().principal(), Usage::bytes);
-    FairShare.surplus(byPrincipal, Usage::bytes, maxRowsBytes).forEach(this::evict);
+        FairShare.interleaveByOwner(byHost, each -> each.client().key().principal(), Usage::bytes);
+    FairShare.entriesToEvict(byPrincipal, Usage::bytes, maxRowsBytes).forEach(this::evict);
   }
 
   /**
    * Evicts the disconnected clients whose last request is more than an hour old, and returns the
    * usage of the remaining rows.
    */
-  private List<Usage> expire(long nowNanos) {
+  private List<Usage> evictExpiredClients(long nowNanos) {
     List<Usage> all = rows.values().stream().map(TrackedClient::usage).toList();
     all.stream()
         .filter(each -> !each.isOpen() && nowNanos - each.lastNanos() > KEEP_NANOS)
@@ -149,10 +150,11 @@ public final class ClientTable {
 
   /**
    * Returns reports on the clients that match the filter, sorted by client id.
+   *
    * @param withPartitions whether to list the partitions that the clients fetch
    */
   public List<ClientReport> clients(Predicate<ClientKey> which, boolean withPartitions) {
-    List<Usage> all = lock.locked(() -> expire(clock.nanoTime()));
+    List<Usage> all = lock.locked(() -> evictExpiredClients(clock.nanoTime()));
     return all.stream()
         .map(Usage::client)
         .filter(row -> which.test(row.key()))

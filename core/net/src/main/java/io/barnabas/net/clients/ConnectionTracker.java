@@ -18,7 +18,7 @@ public final class ConnectionTracker {
    * evicted. Otherwise, with more connected clients than fit into the table, they would evict each
    * other with every request.
    */
-  private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long MIN_REJOIN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final ClientTable table;
   private volatile @Nullable String clientId;
@@ -34,7 +34,7 @@ public final class ConnectionTracker {
    * Remembers the client id from a request that came before authentication. An unauthenticated
    * client gets no row in the table.
    */
-  public void receivedEarly(String id) {
+  public void recordUnauthenticatedRequest(String id) {
     clientId = ClientsQuery.keptPartOf(id);
   }
 
@@ -42,21 +42,21 @@ public final class ConnectionTracker {
    * Records a request in its client's row and returns that row. Switches to another row if the
    * client's id or identity has changed.
    */
-  public TrackedClient received(Client sender, String id, ApiKeys api, long nowNanos) {
+  public TrackedClient recordRequest(Client sender, String id, ApiKeys api, long nowNanos) {
     String kept = ClientsQuery.keptPartOf(id);
     TrackedClient current = row;
     if (current == null
         || !kept.equals(clientId)
         || !sender.equals(client)
-        || (current.isEvicted() && nowNanos - connectedNanos >= RETURN_NANOS)) {
+        || (current.isEvicted() && nowNanos - connectedNanos >= MIN_REJOIN_DELAY_NANOS)) {
       close();
-      current = table.connect(sender, kept, nowNanos);
+      current = table.addConnection(sender, kept, nowNanos);
       row = current;
       clientId = kept;
       client = sender;
       connectedNanos = nowNanos;
     }
-    current.received(api, nowNanos);
+    current.recordRequest(api, nowNanos);
     return current;
   }
 
@@ -65,8 +65,9 @@ public final class ConnectionTracker {
    * Kafka's admin client sends its generated id only after it has authenticated. Any thread may
    * call this.
    */
-  public void failed(Client sender, FailedConnection.Cause cause, String message) {
-    table.failed(sender, Optional.ofNullable(clientId).filter(id -> !id.isEmpty()), cause, message);
+  public void recordFailure(Client sender, FailedConnection.Cause cause, String message) {
+    table.recordFailedConnection(
+        sender, Optional.ofNullable(clientId).filter(id -> !id.isEmpty()), cause, message);
   }
 
   /**
@@ -75,7 +76,7 @@ public final class ConnectionTracker {
    */
   public void close() {
     if (row != null) {
-      row.disconnected();
+      row.removeConnection();
       row = null;
     }
   }

@@ -67,12 +67,14 @@ final class FailedConnections {
     lock.lock();
     try {
       Occurrences times =
-          remove(key).map(old -> old.times().again(nowNanos)).orElse(Occurrences.first(nowNanos));
+          remove(key)
+              .map(old -> old.times().withAnotherOccurrence(nowNanos))
+              .orElse(Occurrences.first(nowNanos));
       Entry entry = new Entry(key, Printable.shortened(message, MAX_MESSAGE_CHARACTERS), times);
       entries.put(key, entry);
       bytes += entry.bytes();
       if (bytes > maxBytes) {
-        trim();
+        evictToFitLimit();
       }
     } finally {
       lock.unlock();
@@ -89,12 +91,13 @@ final class FailedConnections {
    * Evicts entries when the size limit is exceeded. Each host keeps a fair share, and within that
    * each cause of failure. The oldest entries of a share go first.
    */
-  private void trim() {
+  private void evictToFitLimit() {
     List<Entry> byCause =
-        FairShare.order(
+        FairShare.interleaveByOwner(
             newestFirst(), each -> List.of(each.key().host(), each.key().cause()), Entry::bytes);
-    List<Entry> byHost = FairShare.order(byCause, each -> each.key().host(), Entry::bytes);
-    FairShare.surplus(byHost, Entry::bytes, maxBytes).forEach(each -> remove(each.key()));
+    List<Entry> byHost =
+        FairShare.interleaveByOwner(byCause, each -> each.key().host(), Entry::bytes);
+    FairShare.entriesToEvict(byHost, Entry::bytes, maxBytes).forEach(each -> remove(each.key()));
   }
 
   private List<Entry> newestFirst() {

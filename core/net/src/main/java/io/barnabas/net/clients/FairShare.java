@@ -21,7 +21,8 @@ final class FairShare {
    * Sorts entries so that every prefix of the result gives all owners about the same number of
    * bytes, unless an owner needs less. The entries of one owner keep their order.
    */
-  static <T> List<T> order(List<T> entries, Function<T, ?> owner, ToLongFunction<T> bytes) {
+  static <T> List<T> interleaveByOwner(
+      List<T> entries, Function<T, ?> owner, ToLongFunction<T> bytes) {
     Map<Object, Long> used = new HashMap<>();
     List<Ranked<T>> ranked = new ArrayList<>(entries.size());
     for (T entry : entries) {
@@ -36,7 +37,7 @@ final class FairShare {
    * Returns the entries at the end of the list that must be evicted so that the rest fit into three
    * quarters of the limit. The free quarter avoids sorting the table for each new entry.
    */
-  static <T> List<T> surplus(List<T> ordered, ToLongFunction<T> bytes, long maxBytes) {
+  static <T> List<T> entriesToEvict(List<T> ordered, ToLongFunction<T> bytes, long maxBytes) {
     long leftBytes = maxBytes - maxBytes / 4;
     int kept = 0;
     for (; kept < ordered.size(); kept++) {

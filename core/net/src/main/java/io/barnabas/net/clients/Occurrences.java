@@ -14,7 +14,7 @@ record Occurrences(long count, long firstNanos, long lastNanos) {
     return new Occurrences(1, nowNanos, nowNanos);
   }
 
-  Occurrences again(long nowNanos) {
+  Occurrences withAnotherOccurrence(long nowNanos) {
     return nowNanos - lastNanos > MAX_GAP_NANOS
         ? first(nowNanos)
         : new Occurrences(count + 1, firstNanos, nowNanos);

@@ -64,7 +64,7 @@ final class RecentRefusals {
     Occurrences times = Occurrences.first(nowNanos);
     for (int i = 0; i < refusals.size(); i++) {
       if (refusals.get(i).isRepeatedBy(request)) {
-        times = remove(i).times().again(nowNanos);
+        times = remove(i).times().withAnotherOccurrence(nowNanos);
         break;
       }
     }
@@ -85,7 +85,9 @@ final class RecentRefusals {
   void addPause(String quota, double limit, long pauseNanos, long nowNanos) {
     Pauses before = pauses.get(quota);
     Occurrences times =
-        before == null ? Occurrences.first(nowNanos) : before.times().again(nowNanos);
+        before == null
+            ? Occurrences.first(nowNanos)
+            : before.times().withAnotherOccurrence(nowNanos);
     long earlierNanos = before == null || times.count() == 1 ? 0 : before.nanos();
     pauses.put(quota, new Pauses(limit, earlierNanos + pauseNanos, times));
   }

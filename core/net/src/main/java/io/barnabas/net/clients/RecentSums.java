@@ -28,12 +28,12 @@ final class RecentSums {
 
   void add(long nowNanos, int index, long value) {
     if (nowNanos - currentNanos >= WINDOW_NANOS) {
-      move(nowNanos);
+      advanceWindows(nowNanos);
     }
     sums[index] += value;
   }
 
-  private void move(long nowNanos) {
+  private void advanceWindows(long nowNanos) {
     if (nowNanos - currentNanos < 2 * WINDOW_NANOS) {
       System.arraycopy(sums, 0, sums, count, count);
       Arrays.fill(sums, 0, count, 0);

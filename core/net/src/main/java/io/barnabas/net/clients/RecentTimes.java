@@ -44,14 +44,14 @@ final class RecentTimes {
    * replication in the same ratio as in the sampled writes. Writes that wait for no follower are
    * not sampled.
    */
-  RequestTimes ofWrites(ClockReading now) {
+  RequestTimes reportProduceTimes(ClockReading now) {
     long sampled = sums.sum(SAMPLED_DISK) + sums.sum(SAMPLED_REPLICAS);
     double replicasMs =
         sampled == 0 ? 0 : averageMs(WAIT) * (double) sums.sum(SAMPLED_REPLICAS) / (double) sampled;
     return report(now, averageMs(WAIT) - replicasMs, replicasMs, 0);
   }
 
-  RequestTimes ofFetches(ClockReading now) {
+  RequestTimes reportFetchTimes(ClockReading now) {
     return report(now, 0, 0, averageMs(WAIT));
   }
 

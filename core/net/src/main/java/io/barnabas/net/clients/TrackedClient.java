@@ -43,7 +43,7 @@ public final class TrackedClient implements ClientActivity {
   private volatile long lastRequestNanos;
   private volatile boolean isSampling;
   private volatile boolean hasAskedForMetadata;
-  private volatile boolean hasArrived;
+  private volatile boolean isPastBootstrap;
   private volatile boolean isEvicted;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -62,15 +62,17 @@ public final class TrackedClient implements ClientActivity {
 
   /**
    * A snapshot of the facts about a row by which the table chooses rows to evict.
-   * @param hasArrived whether the client has sent more than bootstrap requests
+   *
+   * @param isPastBootstrap whether the client has sent more than bootstrap requests
    */
   record Usage(
-      TrackedClient client, long bytes, boolean isOpen, boolean hasArrived, long lastNanos) {}
+      TrackedClient client, long bytes, boolean isOpen, boolean isPastBootstrap, long lastNanos) {}
 
   /**
    * Creates a row with no connections.
+   *
    * @param topicBytes the heap limit for the list of produced topics, and separately for the
-   * fetched topics
+   *     fetched topics
    */
   TrackedClient(
       ClientKey key, Client client, long nowNanos, long topicBytes, LongConsumer resized) {
@@ -90,7 +92,7 @@ public final class TrackedClient implements ClientActivity {
   }
 
   /** Releases the lock, and tells the table if the row's size has changed. */
-  private void unlock() {
+  private void unlockAndReportSize() {
     long nowBytes =
         isEvicted
             ? 0
@@ -111,7 +113,7 @@ public final class TrackedClient implements ClientActivity {
 
   // --- connections
 
-  void connected(Client client) {
+  void addConnection(Client client) {
     lock.lock();
     try {
       connections++;
@@ -120,22 +122,22 @@ public final class TrackedClient implements ClientActivity {
         software = client.software();
       }
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
-  void disconnected() {
+  void removeConnection() {
     lock.lock();
     try {
       connections--;
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
-  void received(ApiKeys api, long nowNanos) {
+  void recordRequest(ApiKeys api, long nowNanos) {
     lastRequestNanos = nowNanos;
-    if (!hasArrived) {
+    if (!isPastBootstrap) {
       switch (api) {
         case METADATA -> hasAskedForMetadata = true;
         // Clients send these requests to any broker, including their bootstrap server, so they do
@@ -147,18 +149,18 @@ public final class TrackedClient implements ClientActivity {
             INIT_PRODUCER_ID,
             GET_TELEMETRY_SUBSCRIPTIONS,
             PUSH_TELEMETRY -> {}
-        default -> hasArrived = true;
+        default -> isPastBootstrap = true;
       }
     }
   }
 
   /** Counts a request that is neither a Produce nor a consumer's Fetch. */
-  public void responded() {
+  public void recordResponse() {
     lock.lock();
     try {
       traffic.add(lastRequestNanos, REQUESTS, 1);
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
@@ -166,7 +168,7 @@ public final class TrackedClient implements ClientActivity {
    * Counts a Produce request or a consumer's Fetch, and records how long it was handled, waited,
    * took to send and was throttled.
    */
-  public void responded(
+  public void recordResponse(
       ApiKeys api, long localNanos, long waitNanos, long sendNanos, long throttleNanos) {
     lock.lock();
     try {
@@ -174,7 +176,7 @@ public final class TrackedClient implements ClientActivity {
       traffic.add(nowNanos, REQUESTS, 1);
       timesOf(api).add(nowNanos, localNanos, waitNanos, sendNanos, throttleNanos);
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
@@ -190,46 +192,47 @@ public final class TrackedClient implements ClientActivity {
   // --- handlers
 
   @Override
-  public void produced(String topic, int batchBytes) {
+  public void recordProduce(String topic, int batchBytes) {
     lock.lock();
     try {
       long nowNanos = lastRequestNanos;
       traffic.add(nowNanos, BYTES_IN, batchBytes);
-      produced.produced(topic, batchBytes, nowNanos);
+      produced.recordProduce(topic, batchBytes, nowNanos);
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
   @Override
-  public void fetched(String topic, int partition, long offset, int batchBytes, boolean isAtEnd) {
+  public void recordFetch(
+      String topic, int partition, long offset, int batchBytes, boolean isAtEnd) {
     lock.lock();
     try {
       long nowNanos = lastRequestNanos;
       traffic.add(nowNanos, BYTES_OUT, batchBytes);
-      fetched.fetched(topic, partition, offset, batchBytes, isAtEnd, nowNanos);
+      fetched.recordFetch(topic, partition, offset, batchBytes, isAtEnd, nowNanos);
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
   @Override
-  public void refused(RefusedRequest request) {
+  public void recordRefusal(RefusedRequest request) {
     lock.lock();
     try {
       refusals.add(request, lastRequestNanos);
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
   @Override
-  public void throttled(String quota, double limit, long pauseNanos) {
+  public void recordThrottle(String quota, double limit, long pauseNanos) {
     lock.lock();
     try {
       refusals.addPause(quota, limit, pauseNanos, lastRequestNanos);
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
@@ -238,7 +241,7 @@ public final class TrackedClient implements ClientActivity {
    * The check is not atomic, so two connections may both take a sample.
    */
   @Override
-  public boolean claimSample() {
+  public boolean tryClaimWriteSample() {
     if (isSampling) {
       return false;
     }
@@ -247,13 +250,13 @@ public final class TrackedClient implements ClientActivity {
   }
 
   @Override
-  public void waited(long diskNanos, long replicasNanos) {
+  public void recordWriteWait(long diskNanos, long replicasNanos) {
     isSampling = false;
     lock.lock();
     try {
       timesOf(ApiKeys.PRODUCE).addSample(lastRequestNanos, diskNanos, replicasNanos);
     } finally {
-      unlock();
+      unlockAndReportSize();
     }
   }
 
@@ -262,7 +265,7 @@ public final class TrackedClient implements ClientActivity {
   Usage usage() {
     lock.lock();
     try {
-      return new Usage(this, bytes, connections > 0, hasArrived, lastRequestNanos);
+      return new Usage(this, bytes, connections > 0, isPastBootstrap, lastRequestNanos);
     } finally {
       lock.unlock();
     }
@@ -271,7 +274,7 @@ public final class TrackedClient implements ClientActivity {
   void evict() {
     lock.lock();
     isEvicted = true;
-    unlock();
+    unlockAndReportSize();
   }
 
   boolean isEvicted() {
@@ -281,7 +284,7 @@ public final class TrackedClient implements ClientActivity {
   ClientReport report(ClockReading now, boolean withPartitions) {
     lock.lock();
     try {
-      var fetches = Optional.ofNullable(fetchTimes).map(times -> times.ofFetches(now));
+      var fetches = Optional.ofNullable(fetchTimes).map(times -> times.reportFetchTimes(now));
       return new ClientReport(
           key,
           Optional.of(software)
@@ -292,14 +295,14 @@ public final class TrackedClient implements ClientActivity {
           now.wallMsOf(firstSeenNanos),
           now.wallMsOf(lastRequestNanos),
           fetches.map(times -> OptionalLong.of(times.lastMs())).orElse(OptionalLong.empty()),
-          hasAskedForMetadata && !hasArrived,
+          hasAskedForMetadata && !isPastBootstrap,
           new Rates(
               traffic.perSecond(now.nanos(), REQUESTS),
               traffic.perSecond(now.nanos(), BYTES_IN),
               traffic.perSecond(now.nanos(), BYTES_OUT)),
           produced.report(now, false),
           fetched.report(now, withPartitions),
-          Optional.ofNullable(produceTimes).map(times -> times.ofWrites(now)),
+          Optional.ofNullable(produceTimes).map(times -> times.reportProduceTimes(now)),
           fetches,
           refusals.refusals(now),
           refusals.throttling(now),

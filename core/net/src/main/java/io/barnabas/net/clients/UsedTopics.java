@@ -61,24 +61,26 @@ final class UsedTopics {
     prunedNanos = nowNanos;
   }
 
-  void produced(String name, int batchBytes, long nowNanos) {
-    var _ = use(name, batchBytes, nowNanos);
+  void recordProduce(String name, int batchBytes, long nowNanos) {
+    var _ = recordTraffic(name, batchBytes, nowNanos);
   }
 
-  void fetched(
+  void recordFetch(
       String name, int partition, long offset, int batchBytes, boolean isAtEnd, long nowNanos) {
-    Topic topic = use(name, batchBytes, nowNanos);
-    if (topic != null && (partition < topic.states.length || grow(topic, partition, nowNanos))) {
+    Topic topic = recordTraffic(name, batchBytes, nowNanos);
+    if (topic != null
+        && (partition < topic.states.length
+            || tryGrowPartitionArrays(topic, partition, nowNanos))) {
       topic.states[partition] = isAtEnd ? AT_END : BEFORE_END;
       topic.offsets[partition] = offset;
       topic.fetchedNanos[partition] = nowNanos;
     }
   }
 
-  private @Nullable Topic use(String name, int batchBytes, long nowNanos) {
+  private @Nullable Topic recordTraffic(String name, int batchBytes, long nowNanos) {
     Topic topic = topics.get(name);
     if (topic == null) {
-      if (!reserve(bytesOf(name, 0), nowNanos)) {
+      if (!tryReserveBytes(bytesOf(name, 0), nowNanos)) {
         return null;
       }
       topic = new Topic(nowNanos);
@@ -89,9 +91,9 @@ final class UsedTopics {
     return topic;
   }
 
-  private boolean grow(Topic topic, int partition, long nowNanos) {
+  private boolean tryGrowPartitionArrays(Topic topic, int partition, long nowNanos) {
     int length = partition + 1 + partition / 8;
-    if (!reserve((long) PARTITION_BYTES * (length - topic.states.length), nowNanos)) {
+    if (!tryReserveBytes((long) PARTITION_BYTES * (length - topic.states.length), nowNanos)) {
       return false;
     }
     topic.states = Arrays.copyOf(topic.states, length);
@@ -100,7 +102,7 @@ final class UsedTopics {
     return true;
   }
 
-  private boolean reserve(long moreBytes, long nowNanos) {
+  private boolean tryReserveBytes(long moreBytes, long nowNanos) {
     if (bytes + moreBytes > maxBytes && nowNanos - prunedNanos >= UNUSED_NANOS) {
       prunedNanos = nowNanos;
       topics.values().removeIf(topic -> nowNanos - topic.lastNanos >= UNUSED_NANOS);

@@ -27,7 +27,7 @@ final class HttpInput {
    * @return empty if no line ends within this many bytes
    * @throws EOFException if the client has closed the connection
    */
-  Optional<String> line(int maxBytes) throws IOException {
+  Optional<String> readLine(int maxBytes) throws IOException {
     StringBuilder line = new StringBuilder();
     while (line.length() < maxBytes) {
       fill();

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP/1.1 server that serves each connection on a virtual thread. Thread-safe.
+ *
  * <p>The JDK's own server would be less code. But at its limit it refuses new connections, such as
  * a health check's, and its limits are properties of the whole JVM. It also opens its sockets
  * itself, so no simulation could show that a node responds without a quorum or with a hung disk.
@@ -104,19 +105,19 @@ public final class HttpServer implements AutoCloseable {
    * request.
    */
   private boolean serveOne(Slot slot, HttpInput input) throws IOException {
-    slot.renew(LIMIT_NANOS);
+    slot.resetDeadline(LIMIT_NANOS);
     Request request = new Request(RequestHead.read(input), slot.connection(), input);
-    slot.renew(LIMIT_NANOS);
+    slot.resetDeadline(LIMIT_NANOS);
     Reply reply = new Reply(slot, request);
     if (request.head().isWellFormed()) {
       pages.respond(request, reply);
     } else {
-      reply.text(Reply.BAD_REQUEST, "This is not an HTTP request.\n");
+      reply.sendText(Reply.BAD_REQUEST, "This is not an HTTP request.\n");
     }
-    if (!reply.leavesOpen()) {
+    if (!reply.keepsConnectionOpen()) {
       request.discardBody();
     }
-    return reply.leavesOpen();
+    return reply.keepsConnectionOpen();
   }
 
   /** Ends all connections, and accepts no more. Safe to repeat. */

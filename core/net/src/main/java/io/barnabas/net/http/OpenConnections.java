@@ -33,7 +33,7 @@ final class OpenConnections {
   final class Slot {
     private final Connection connection;
     private final InetAddress peer;
-    private volatile boolean isAtWork;
+    private volatile boolean isEvictionProtected;
     private volatile Clock.@Nullable Timer limit;
     private volatile OptionalLong blockedSinceNanos = OptionalLong.empty();
 
@@ -74,7 +74,7 @@ final class OpenConnections {
      * Sets the connection to be closed after the given time from now, and marks it as the most
      * recently used.
      */
-    void renew(long limitNanos) {
+    void resetDeadline(long limitNanos) {
       cancelLimit();
       limit = clock.schedule(limitNanos, connection::close);
       lock.lock();
@@ -91,8 +91,8 @@ final class OpenConnections {
      * Protects the connection from being replaced by a new one, or ends that protection. It is
      * protected while its request waits for or runs on a {@link Workers worker}.
      */
-    void setAtWork(boolean isAtWork) {
-      this.isAtWork = isAtWork;
+    void setEvictionProtected(boolean isAtWork) {
+      this.isEvictionProtected = isAtWork;
     }
 
     private void cancelLimit() {
@@ -121,7 +121,7 @@ final class OpenConnections {
     try {
       open.add(slot);
       if (open.size() > maxConnections) {
-        replaced = leastNeeded();
+        replaced = chooseConnectionToEvict();
       }
     } finally {
       lock.unlock();
@@ -130,8 +130,8 @@ final class OpenConnections {
     return slot;
   }
 
-  private Optional<Slot> leastNeeded() {
-    List<Slot> idle = open.stream().filter(each -> !each.isAtWork).toList();
+  private Optional<Slot> chooseConnectionToEvict() {
+    List<Slot> idle = open.stream().filter(each -> !each.isEvictionProtected).toList();
     Map<InetAddress, Integer> counts = new HashMap<>();
     idle.forEach(each -> counts.merge(each.peer, 1, Integer::sum));
     int most = counts.values().stream().reduce(0, Math::max);

@@ -54,7 +54,7 @@ public final class Reply {
   }
 
   /** Adds a header. Its value must not come from the client. */
-  public void header(String name, String value) {
+  public void addHeader(String name, String value) {
     headers.add(name + ": " + value);
   }
 
@@ -64,20 +64,20 @@ public final class Reply {
   }
 
   /** Gives the request this much time from now on, after which its connection is closed. */
-  public void allowTime(long nanos) {
-    slot.renew(nanos);
+  public void resetDeadline(long nanos) {
+    slot.resetDeadline(nanos);
   }
 
   /**
    * Runs work that has its own time limit, and returns its result. Meanwhile this connection is not
    * closed to make room for a new one.
    */
-  public <T> T whileAtWork(Supplier<T> work) {
-    slot.setAtWork(true);
+  public <T> T runProtectedFromEviction(Supplier<T> work) {
+    slot.setEvictionProtected(true);
     try {
       return work.get();
     } finally {
-      slot.setAtWork(false);
+      slot.setEvictionProtected(false);
     }
   }
 
@@ -88,12 +88,12 @@ public final class Reply {
     return hasBegun;
   }
 
-  public void text(int status, String text) throws IOException {
-    whole(status, PLAIN, text.getBytes(UTF_8));
+  public void sendText(int status, String text) throws IOException {
+    sendWhole(status, PLAIN, text.getBytes(UTF_8));
   }
 
-  public void whole(int status, String type, byte[] body) throws IOException {
-    ByteBuffer head = head(status, type, "Content-Length: " + body.length);
+  public void sendWhole(int status, String type, byte[] body) throws IOException {
+    ByteBuffer head = buildResponseHead(status, type, "Content-Length: " + body.length);
     boolean hasBody = !request.head().isHeadOnly() && status != NOT_MODIFIED;
     slot.write(head, hasBody ? ByteBuffer.wrap(body) : NOTHING);
     isComplete = true;
@@ -103,13 +103,13 @@ public final class Reply {
    * Sends a body of unknown length in chunks, so that a client notices if the connection breaks
    * before the end. The response begins with the first part.
    */
-  public void parts(String type, Body body) throws IOException {
+  public void sendChunked(String type, Body body) throws IOException {
     if (request.head().isHeadOnly()) {
       beginParts(type);
     } else {
       body.writeTo(part -> writePart(type, part));
       beginParts(type);
-      if (request.head().isModern()) {
+      if (request.head().isHttp11()) {
         slot.write(ascii("0\r\n\r\n"));
       }
     }
@@ -118,14 +118,17 @@ public final class Reply {
 
   private void beginParts(String type) throws IOException {
     if (!hasBegun) {
-      boolean hasChunks = request.head().isModern();
-      slot.write(hasChunks ? head(OK, type, "Transfer-Encoding: chunked") : head(OK, type));
+      boolean hasChunks = request.head().isHttp11();
+      slot.write(
+          hasChunks
+              ? buildResponseHead(OK, type, "Transfer-Encoding: chunked")
+              : buildResponseHead(OK, type));
     }
   }
 
   private void writePart(String type, ByteBuffer part) throws IOException {
     beginParts(type);
-    if (!request.head().isModern()) {
+    if (!request.head().isHttp11()) {
       slot.write(part);
     } else if (part.hasRemaining()) {
       ByteBuffer length = ascii(Integer.toHexString(part.remaining()) + "\r\n");
@@ -134,7 +137,7 @@ public final class Reply {
   }
 
   /** Returns whether the response is complete and the connection stays open for another request. */
-  boolean leavesOpen() {
+  boolean keepsConnectionOpen() {
     return isComplete && keepsAlive;
   }
 
@@ -142,9 +145,9 @@ public final class Reply {
     return slot;
   }
 
-  private ByteBuffer head(int status, String type, String... more) {
+  private ByteBuffer buildResponseHead(int status, String type, String... more) {
     hasBegun = true;
-    keepsAlive &= request.allowsNext();
+    keepsAlive &= request.allowsKeepAlive();
     List<String> lines = new ArrayList<>();
     lines.add("HTTP/1.1 " + status + " " + reason(status));
     lines.add("Content-Type: " + type);

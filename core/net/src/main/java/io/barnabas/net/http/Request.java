@@ -24,7 +24,7 @@ public final class Request {
   private final RequestHead head;
   private final Connection connection;
   private final HttpInput input;
-  private byte[] early = new byte[0];
+  private byte[] prefetchedBody = new byte[0];
   private boolean hasBegunBody;
   private boolean isRead;
 
@@ -32,7 +32,7 @@ public final class Request {
     this.head = head;
     this.connection = connection;
     this.input = input;
-    isRead = coding().isEmpty() && length().equals("0");
+    isRead = transferEncoding().isEmpty() && contentLength().equals("0");
   }
 
   public RequestHead head() {
@@ -67,13 +67,14 @@ public final class Request {
 
   /**
    * Reads and returns the request's body, which is empty if there is none. Call it only once.
+   *
    * @throws BadBodyException as soon as the body is known to exceed the limit, or if it is
-   * malformed
+   *     malformed
    */
   public byte[] body(int maxBytes) throws IOException {
-    if (early.length > 0) {
-      var _ = within(early.length, maxBytes, maxBytes);
-      return early;
+    if (prefetchedBody.length > 0) {
+      var _ = checkBodySize(prefetchedBody.length, maxBytes, maxBytes);
+      return prefetchedBody;
     }
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     copyBody(maxBytes, body);
@@ -85,32 +86,34 @@ public final class Request {
    * {@link #body} does not block.
    */
   public void readShortBody(int maxBytes) throws IOException {
-    if (coding().isEmpty()
-        && LENGTH.matcher(length()).matches()
-        && Long.parseLong(length()) <= maxBytes) {
-      early = body(maxBytes);
+    if (transferEncoding().isEmpty()
+        && LENGTH.matcher(contentLength()).matches()
+        && Long.parseLong(contentLength()) <= maxBytes) {
+      prefetchedBody = body(maxBytes);
     }
   }
 
   /**
    * Streams the request's body to the target as it arrives. Does nothing if there is no body or it
    * was already read.
+   *
    * @throws BadBodyException as soon as the body is known to exceed the limit, or if it is
-   * malformed
+   *     malformed
    */
   public void copyBody(int maxBytes, OutputStream target) throws IOException {
     if (isRead) {
       return;
     }
     boolean isChunked =
-        coding().filter("chunked"::equalsIgnoreCase).isPresent()
+        transferEncoding().filter("chunked"::equalsIgnoreCase).isPresent()
             && head.header("content-length").isEmpty();
-    if (!isChunked && (coding().isPresent() || !LENGTH.matcher(length()).matches())) {
+    if (!isChunked
+        && (transferEncoding().isPresent() || !LENGTH.matcher(contentLength()).matches())) {
       throw malformed();
     }
-    int bytes = isChunked ? 0 : within(Long.parseLong(length()), maxBytes, maxBytes);
+    int bytes = isChunked ? 0 : checkBodySize(Long.parseLong(contentLength()), maxBytes, maxBytes);
     hasBegunBody = true;
-    if (waitsForConsent()) {
+    if (expects100Continue()) {
       connection.write(ISO_8859_1.encode("HTTP/1.1 100 Continue\r\n\r\n"));
     }
     if (isChunked) {
@@ -129,20 +132,20 @@ public final class Request {
     int leftBytes = maxBytes;
     int bytes;
     do {
-      Matcher length = CHUNK_LENGTH.matcher(input.line(MAX_CHUNK_LINE_BYTES).orElse(""));
+      Matcher length = CHUNK_LENGTH.matcher(input.readLine(MAX_CHUNK_LINE_BYTES).orElse(""));
       if (!length.matches()) {
         throw malformed();
       }
-      bytes = within(Long.parseLong(length.group(1), 16), leftBytes, maxBytes);
+      bytes = checkBodySize(Long.parseLong(length.group(1), 16), leftBytes, maxBytes);
       leftBytes -= bytes;
       input.copy(bytes, target);
-      if (!input.line(2).equals(Optional.of(""))) {
+      if (!input.readLine(2).equals(Optional.of(""))) {
         throw malformed();
       }
     } while (bytes > 0);
   }
 
-  private static int within(long bytes, int leftBytes, int maxBytes) {
+  private static int checkBodySize(long bytes, int leftBytes, int maxBytes) {
     if (bytes > leftBytes) {
       throw new BadBodyException("The body may have at most %s bytes.".formatted(maxBytes), true);
     }
@@ -154,11 +157,11 @@ public final class Request {
   }
 
   /** Whether the connection can take another request after this one. */
-  boolean allowsNext() {
+  boolean allowsKeepAlive() {
     return isRead
-        && head.isModern()
+        && head.isHttp11()
         && !head.hasStrayLines()
-        && !head.mentions("connection", "close");
+        && !head.headerContains("connection", "close");
   }
 
   /**
@@ -166,20 +169,20 @@ public final class Request {
    * would reset the connection, and the client could lose the response.
    */
   void discardBody() throws IOException {
-    if (!hasBegunBody && !waitsForConsent()) {
+    if (!hasBegunBody && !expects100Continue()) {
       copyBody(MAX_DISCARDED_BYTES, OutputStream.nullOutputStream());
     }
   }
 
-  private boolean waitsForConsent() {
-    return head.isModern() && head.mentions("expect", "100-continue");
+  private boolean expects100Continue() {
+    return head.isHttp11() && head.headerContains("expect", "100-continue");
   }
 
-  private Optional<String> coding() {
+  private Optional<String> transferEncoding() {
     return head.header("transfer-encoding");
   }
 
-  private String length() {
+  private String contentLength() {
     return head.header("content-length").orElse("0");
   }
 }

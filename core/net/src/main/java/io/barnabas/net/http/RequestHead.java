@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param method such as GET; empty if this is not an HTTP request
  * @param path as it was sent, with its escapes and without the query
  * @param query as it was sent; empty if there is none
- * @param isModern whether the client speaks HTTP 1.1, and so takes responses in chunks
+ * @param isHttp11 whether the client speaks HTTP 1.1, and so takes responses in chunks
  * @param headers by their names in lower case; commas join the values of a repeated header
  * @param hasStrayLines whether some lines were not headers. A proxy may have read them otherwise,
  *     so it is not certain where the next request begins
@@ -24,7 +24,7 @@ public record RequestHead(
     String method,
     String path,
     String query,
-    boolean isModern,
+    boolean isHttp11,
     Map<String, String> headers,
     boolean hasStrayLines) {
   static final int MAX_BYTES = 16 * 1024;
@@ -47,7 +47,7 @@ public record RequestHead(
     List<String> lines = new ArrayList<>();
     int leftBytes = MAX_BYTES;
     while (lines.size() < MAX_LINES) {
-      Optional<String> line = input.line(leftBytes);
+      Optional<String> line = input.readLine(leftBytes);
       if (line.isEmpty()) {
         break;
       }
@@ -99,7 +99,7 @@ public record RequestHead(
    * Returns whether the named header's value contains the given lower-case text, ignoring the
    * value's case.
    */
-  public boolean mentions(String name, String text) {
+  public boolean headerContains(String name, String text) {
     return header(name).filter(value -> value.toLowerCase(Locale.ROOT).contains(text)).isPresent();
   }
 
@@ -124,7 +124,7 @@ public record RequestHead(
   }
 
   /** Returns whether the request's method is GET or HEAD. */
-  public boolean isReading() {
+  public boolean isGetOrHead() {
     return method.equals("GET") || isHeadOnly();
   }
 

@@ -66,13 +66,14 @@ public final class Workers {
   /**
    * Waits for a free worker, runs the task on it, and blocks until the task ends. Rethrows the
    * task's exception.
+   *
    * @return false if the task did not run, because the queue was full or no worker became free in
-   * time
+   *     time
    */
   public boolean run(String owner, Reply reply, Task task) throws IOException {
     Place place = new Place(owner, reply.slot());
     try {
-      boolean isAdmitted = monitor.locked(() -> enter(place));
+      boolean isAdmitted = monitor.locked(() -> awaitWorker(place));
       if (isAdmitted) {
         runOnPlatformThread(task);
       }
@@ -81,32 +82,33 @@ public final class Workers {
       monitor.update(() -> {
         running.remove(place);
         waiting.remove(place);
-        fillWorkers();
+        assignFreeWorkers();
       });
-      place.slot().setAtWork(false);
+      place.slot().setEvictionProtected(false);
     }
   }
 
-  private boolean enter(Place place) {
+  private boolean awaitWorker(Place place) {
     long deadlineNanos = world.clock().nanoTime() + WAIT_NANOS;
-    place.slot().setAtWork(true);
+    place.slot().setEvictionProtected(true);
     waiting.add(place);
-    fillWorkers();
+    assignFreeWorkers();
     if (waiting.size() > maxWaiting) {
-      waiting.remove(Collections.max(waiting.reversed(), byOwnersPlaces()));
+      waiting.remove(Collections.max(waiting.reversed(), byRequestCountOfOwner()));
     }
     monitor.signalAll();
     while (waiting.contains(place) && world.clock().nanoTime() - deadlineNanos < 0) {
-      endStalledFor(place);
+      closeStalledRequestFor(place);
       var _ = monitor.awaitUntil(world.clock().nanoTime() + STALL_CHECK_NANOS);
     }
     waiting.remove(place);
     return running.contains(place);
   }
 
-  private void fillWorkers() {
+  private void assignFreeWorkers() {
     while (running.size() < maxRunning) {
-      Optional<Place> next = waiting.stream().filter(this::isWithinShare).min(byOwnersPlaces());
+      Optional<Place> next =
+          waiting.stream().filter(this::isWithinShare).min(byRequestCountOfOwner());
       if (next.isEmpty()) {
         return;
       }
@@ -119,7 +121,7 @@ public final class Workers {
     return count(running, place) < Math.max(2, maxRunning - 1);
   }
 
-  private Comparator<Place> byOwnersPlaces() {
+  private Comparator<Place> byRequestCountOfOwner() {
     return Comparator.comparingLong(place -> count(running, place) + count(waiting, place));
   }
 
@@ -131,7 +133,7 @@ public final class Workers {
    * Closes the connection of one stalled request whose worker the waiting request could use. The
    * stalled task then fails and frees its worker.
    */
-  private void endStalledFor(Place waiter) {
+  private void closeStalledRequestFor(Place waiter) {
     running.stream()
         .filter(each -> isWithinShare(waiter) || each.owner().equals(waiter.owner()))
         .map(Place::slot)

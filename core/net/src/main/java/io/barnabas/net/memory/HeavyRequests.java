@@ -15,6 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Bounds the heap that large requests use while they are parsed and handled. The requests in
  * progress together have at most as many bytes as {@link RequestBytes} allows values in one
  * request, so they cannot create more objects than one request could. A larger request runs alone.
+ *
  * <p>Requests that may wait for a disk have a separate bound. So a hung disk cannot block the
  * cluster's own requests, such as those by which other brokers take over its partitions. The
  * requests of unauthenticated clients have a third bound, for the same reason. Thread-safe.
@@ -42,7 +43,7 @@ public final class HeavyRequests {
    * The APIs that a client may use before it has authenticated. They have their own bound, because
    * failed authentications are delayed.
    */
-  private static final Set<Short> OF_UNAUTHENTICATED =
+  private static final Set<Short> UNAUTHENTICATED_APIS =
       Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
   private static final Share NOTHING =
@@ -60,36 +61,39 @@ public final class HeavyRequests {
 
   /**
    * One request's reservation of heap. Closing it releases the reservation.
+   *
    * @param maxHeapBytes the heap that the parser may allocate for the request
-   * @param unparsed to be run if parsing fails; counts a refusal if the request got less heap than
-   * the declared limit
+   * @param onParseFailure to be run if parsing fails; counts a refusal if the request got less heap
+   *     than the declared limit
    */
-  public record Share(long waitedNanos, long maxHeapBytes, Runnable unparsed, Runnable leave)
+  public record Share(
+      long waitedNanos, long maxHeapBytes, Runnable onParseFailure, Runnable release)
       implements AutoCloseable {
     @Override
     public void close() {
-      leave.run();
+      release.run();
     }
   }
 
   /**
    * Reserves heap for parsing and handling a request, and blocks until there is enough. Small
    * requests and Produce requests need no reservation.
+   *
    * @param frame the request, from its position to its limit
    */
-  public Share take(ByteBuffer frame) {
+  public Share reserveHeap(ByteBuffer frame) {
     short api = frame.getShort(frame.position());
     if (frame.remaining() <= LIGHT_BYTES || api == ApiKeys.PRODUCE.id) {
       return NOTHING;
     }
-    return lane(api).enter(frame.remaining());
+    return lane(api).awaitAdmission(frame.remaining());
   }
 
   private Lane lane(short api) {
     if (MAY_WAIT_FOR_DISKS.contains(api)) {
       return withDisks;
     }
-    return OF_UNAUTHENTICATED.contains(api) ? ofUnauthenticated : others;
+    return UNAUTHENTICATED_APIS.contains(api) ? ofUnauthenticated : others;
   }
 
   /**
@@ -103,9 +107,9 @@ public final class HeavyRequests {
     private final HeapAllowance heap;
 
     // Under the monitor.
-    private long came;
-    private long entered;
-    private int bytesAtWork;
+    private long nextTicket;
+    private long nextTicketToAdmit;
+    private int bytesInProgress;
 
     Lane(World world, HeapShare share) {
       heap = world.heap().of(share);
@@ -114,26 +118,26 @@ public final class HeavyRequests {
       queued = world.counters().count("queued-requests");
     }
 
-    Share enter(int frameBytes) {
+    Share awaitAdmission(int frameBytes) {
       int bytes = Math.min(frameBytes, RequestBytes.MAX_READS);
       long wantedBytes = Math.min((long) frameBytes * RequestBytes.READ_BYTES, heap.maxBytes());
       long beganNanos = clock.nanoTime();
       queued.increment();
       monitor.lock();
       try {
-        long turn = came++;
-        while (turn != entered || !hasRoom(bytes, wantedBytes)) {
+        long turn = nextTicket++;
+        while (turn != nextTicketToAdmit || !hasRoom(bytes, wantedBytes)) {
           monitor.await();
         }
-        entered++;
-        bytesAtWork += bytes;
+        nextTicketToAdmit++;
+        bytesInProgress += bytes;
         long takenBytes = heap.takeUpTo(wantedBytes);
         monitor.signalAll();
         return new Share(
             clock.nanoTime() - beganNanos,
             takenBytes < wantedBytes ? takenBytes : heap.maxBytes(),
             takenBytes < wantedBytes ? heap::recordRefusal : () -> {},
-            () -> leave(bytes, takenBytes));
+            () -> release(bytes, takenBytes));
       } finally {
         monitor.unlock();
         queued.decrement();
@@ -145,14 +149,14 @@ public final class HeavyRequests {
      * progress; it gets the available heap, which is at least the reserved part.
      */
     private boolean hasRoom(int bytes, long wantedBytes) {
-      return bytesAtWork == 0
-          || (bytesAtWork + bytes <= RequestBytes.MAX_READS && wantedBytes <= heap.freeBytes());
+      return bytesInProgress == 0
+          || (bytesInProgress + bytes <= RequestBytes.MAX_READS && wantedBytes <= heap.freeBytes());
     }
 
-    private void leave(int bytes, long takenBytes) {
+    private void release(int bytes, long takenBytes) {
       monitor.lock();
       try {
-        bytesAtWork -= bytes;
+        bytesInProgress -= bytes;
         heap.add(-takenBytes);
         monitor.signalAll();
       } finally {

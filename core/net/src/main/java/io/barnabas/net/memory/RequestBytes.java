@@ -9,6 +9,7 @@ import org.apache.kafka.common.protocol.Readable;
 /**
  * Supplies a request's bytes to Kafka's generated parsers. The byte buffers and records in a parsed
  * message are slices of the receive buffer.
+ *
  * <p>Bounds the memory that a request can make the parsers allocate: each object needs at least one
  * read, and the number of reads is limited. The bytes of strings and arrays are limited too, by a
  * share of the heap. With a heap of 1 GiB, a fetch of 250,000 partitions still passes. Any invalid
@@ -55,7 +56,7 @@ public final class RequestBytes implements Readable {
     return (int) Math.min(2_000_000, heapBytes / READ_BYTES);
   }
 
-  private void count() {
+  private void countRead() {
     if (--readsLeft < 0) {
       throw new IllegalArgumentException("more than " + maxReads + " values");
     }
@@ -76,38 +77,38 @@ public final class RequestBytes implements Readable {
 
   @Override
   public byte readByte() {
-    count();
+    countRead();
     return bytes.get();
   }
 
   @Override
   public short readShort() {
-    count();
+    countRead();
     return bytes.getShort();
   }
 
   @Override
   public int readInt() {
-    count();
+    countRead();
     return bytes.getInt();
   }
 
   @Override
   public long readLong() {
-    count();
+    countRead();
     return bytes.getLong();
   }
 
   @Override
   public double readDouble() {
-    count();
+    countRead();
     return bytes.getDouble();
   }
 
   @Override
   public byte[] readArray(int length) {
-    count();
-    check(length);
+    countRead();
+    checkLength(length);
     countCopy(length);
     byte[] array = new byte[length];
     bytes.get(array);
@@ -116,8 +117,8 @@ public final class RequestBytes implements Readable {
 
   @Override
   public ByteBuffer readByteBuffer(int length) {
-    count();
-    check(length);
+    countRead();
+    checkLength(length);
     ByteBuffer slice = bytes.slice(bytes.position(), length);
     bytes.position(bytes.position() + length);
     return slice;
@@ -139,12 +140,12 @@ public final class RequestBytes implements Readable {
   }
 
   public void skip(int length) {
-    count();
-    check(length);
+    countRead();
+    checkLength(length);
     bytes.position(bytes.position() + length);
   }
 
-  private void check(int length) {
+  private void checkLength(int length) {
     if (length < 0 || length > bytes.remaining()) {
       throw new IllegalArgumentException(
           "a length of %s where %s bytes are left".formatted(length, bytes.remaining()));
@@ -153,7 +154,7 @@ public final class RequestBytes implements Readable {
 
   @Override
   public int readUnsignedVarint() {
-    count();
+    countRead();
     byte first = bytes.get();
     return first >= 0 ? first : (int) readLongVarint(first, VARINT_BITS);
   }
@@ -166,7 +167,7 @@ public final class RequestBytes implements Readable {
 
   @Override
   public long readVarlong() {
-    count();
+    countRead();
     byte first = bytes.get();
     long value = first >= 0 ? first : readLongVarint(first, VARLONG_BITS);
     return (value >>> 1) ^ -(value & 1);

@@ -14,17 +14,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the off-heap memory of all requests that are being received. A request that finds no space
  * waits, first come, first served.
+ *
  * <p>Requests of about the same length share one part of the memory, a lane, so large or stuck
  * requests do not block small ones. While more than half of its lane is free, a request gets a
  * buffer for its whole length at once (at most {@link #LARGE_BYTES} at first). Otherwise it gets
  * the next larger buffer whenever its present one is full. So a client that announces a large
  * request and sends few bytes cannot block other clients.
+ *
  * <p>There is no deadlock. A buffer that is not the largest of its lane is only granted if one
  * buffer of each larger size and the full allowance for resident buffers would still fit. So at
  * least one of the growing requests can always continue. A request that holds memory of one lane
  * waits only for that lane or a lane of longer requests. Resident buffers, which a connection keeps
  * between requests, use at most a quarter of a lane. The smallest buffers are not counted; each
  * connection has at most one.
+ *
  * <p>Unauthenticated clients get at most another quarter of a lane: its {@link
  * UnauthenticatedShare}.
  */
@@ -67,7 +70,7 @@ public final class RequestMemory {
     }
 
     /** Returns the index of the lane's smallest buffer size that is at least the given capacity. */
-    private int stepOf(int capacity) {
+    private int sizeIndexOf(int capacity) {
       int step = 0;
       while (steps[step] < capacity) {
         step++;
@@ -90,11 +93,11 @@ public final class RequestMemory {
      * Returns how many unauthenticated requests may use this lane at once: as many of its largest
      * buffers as fit into a quarter of it, and at least one.
      */
-    private long unauthenticatedPlaces() {
+    private long unauthenticatedPermits() {
       return Math.max(1, limitBytes / 4 / steps[steps.length - 1]);
     }
 
-    private boolean isPlentiful(int capacity) {
+    private boolean staysHalfFreeWith(int capacity) {
       return waiters[steps.length - 1].isEmpty() && usedBytes + capacity <= limitBytes / 2;
     }
   }
@@ -120,30 +123,32 @@ public final class RequestMemory {
         Arrays.stream(lanes)
             .map(lane ->
                 new UnauthenticatedShare(
-                    world.threads().newMonitor(), lane.unauthenticatedPlaces()))
+                    world.threads().newMonitor(), lane.unauthenticatedPermits()))
             .toList();
   }
 
   /**
    * Returns a buffer of the smallest size without waiting. It does not count against the memory
    * limit.
+   *
    * @throws NoMemoryException if the JVM cannot allocate it
    */
-  public Slab takeSmall() throws NoMemoryException {
-    return pool.take(SMALL_BYTES);
+  public Slab acquireSmallSlab() throws NoMemoryException {
+    return pool.acquire(SMALL_BYTES);
   }
 
   /**
    * Returns a larger buffer for a request that is being received, and blocks until the memory limit
    * allows it. The buffer holds the whole request, or at least more than has arrived so far.
+   *
    * @param filled the bytes of the request that the caller already holds, in a buffer that it
-   * releases next
+   *     releases next
    * @param total the length of the request; must be the same in all calls for one request
    * @param givenUp whether the caller no longer needs the buffer; see {@link #wakeWaiters}
    * @throws ClosedChannelException if the caller no longer needs the buffer
    * @throws NoMemoryException if the JVM cannot allocate the buffer
    */
-  public Slab take(int filled, int total, BooleanSupplier givenUp)
+  public Slab acquireSlab(int filled, int total, BooleanSupplier givenUp)
       throws ClosedChannelException, NoMemoryException {
     int whole = SlabPool.capacityFor(total);
     Lane lane = laneOf(whole);
@@ -151,8 +156,9 @@ public final class RequestMemory {
     monitor.lock();
     try {
       int wanted = filled < LARGE_BYTES ? Math.min(whole, LARGE_BYTES) : whole;
-      capacity = lane.isPlentiful(wanted) ? wanted : Math.min(whole, stepAfter(lane, filled));
-      int step = lane.stepOf(capacity);
+      capacity =
+          lane.staysHalfFreeWith(wanted) ? wanted : Math.min(whole, nextBufferSize(lane, filled));
+      int step = lane.sizeIndexOf(capacity);
       if (!lane.waiters[step].isEmpty() || !lane.fits(step, capacity)) {
         awaitTurn(lane, step, capacity, givenUp);
       }
@@ -160,7 +166,7 @@ public final class RequestMemory {
     } finally {
       monitor.unlock();
     }
-    return takeReserved(lane, capacity, false);
+    return allocateReservedSlab(lane, capacity, false);
   }
 
   /**
@@ -183,7 +189,7 @@ public final class RequestMemory {
     return index;
   }
 
-  private static int stepAfter(Lane lane, int filled) {
+  private static int nextBufferSize(Lane lane, int filled) {
     for (int step : lane.steps) {
       if (step > filled) {
         return step;
@@ -192,16 +198,17 @@ public final class RequestMemory {
     throw new IllegalArgumentException("%s bytes of a request are too many".formatted(filled));
   }
 
-  private Slab takeReserved(Lane lane, int capacity, boolean resident) throws NoMemoryException {
+  private Slab allocateReservedSlab(Lane lane, int capacity, boolean resident)
+      throws NoMemoryException {
     boolean taken = false;
     try {
-      Slab slab = pool.take(capacity);
+      Slab slab = pool.acquire(capacity);
       slab.chargeTo(lane, resident);
       taken = true;
       return slab;
     } finally {
       if (!taken) {
-        giveBack(lane, capacity, resident);
+        releaseReservation(lane, capacity, resident);
       }
     }
   }
@@ -236,18 +243,18 @@ public final class RequestMemory {
    * Returns a buffer to the pool and wakes the requests that wait for memory. The caller must not
    * use the buffer any more.
    */
-  public void give(Slab slab) {
+  public void releaseSlab(Slab slab) {
     Lane lane = slab.lane();
     boolean resident = slab.isResident();
     int capacity = slab.capacity();
     slab.chargeTo(null, false);
-    pool.give(slab);
+    pool.release(slab);
     if (lane != null) {
-      giveBack(lane, capacity, resident);
+      releaseReservation(lane, capacity, resident);
     }
   }
 
-  private void giveBack(Lane lane, int capacity, boolean resident) {
+  private void releaseReservation(Lane lane, int capacity, boolean resident) {
     monitor.lock();
     try {
       lane.usedBytes -= capacity;
@@ -267,14 +274,14 @@ public final class RequestMemory {
    * and read ahead into it. So a busy connection does not take and give back a slab for each
    * request.
    */
-  public void keep(Slab slab) {
+  public void makeResidentIfSpace(Slab slab) {
     Lane lane = slab.lane();
     if (lane == null) {
       return;
     }
     monitor.lock();
     try {
-      if (!slab.isResident() && mayKeep(lane, slab.capacity())) {
+      if (!slab.isResident() && hasSpaceForResident(lane, slab.capacity())) {
         lane.residentBytes += slab.capacity();
         slab.chargeTo(lane, true);
       }
@@ -288,12 +295,13 @@ public final class RequestMemory {
    * memory limit does not allow it. The size must be above {@link #SMALL_BYTES} and at most {@link
    * #LARGE_BYTES}.
    */
-  public @Nullable Slab takeToKeep(int bytes) throws NoMemoryException {
+  public @Nullable Slab tryAcquireResidentSlab(int bytes) throws NoMemoryException {
     int capacity = SlabPool.capacityFor(bytes);
     Lane lane = laneOf(capacity);
     monitor.lock();
     try {
-      if (!mayKeep(lane, capacity) || !lane.fits(lane.stepOf(capacity), capacity)) {
+      if (!hasSpaceForResident(lane, capacity)
+          || !lane.fits(lane.sizeIndexOf(capacity), capacity)) {
         return null;
       }
       lane.usedBytes += capacity;
@@ -301,15 +309,15 @@ public final class RequestMemory {
     } finally {
       monitor.unlock();
     }
-    return takeReserved(lane, capacity, true);
+    return allocateReservedSlab(lane, capacity, true);
   }
 
-  private boolean mayKeep(Lane lane, int capacity) {
+  private boolean hasSpaceForResident(Lane lane, int capacity) {
     return waiting == 0 && lane.residentBytes + capacity <= lane.maxResidentBytes;
   }
 
   /** Returns whether any request is currently waiting for a receive buffer. */
-  public boolean isScarce() {
+  public boolean hasWaitingRequests() {
     return waiting > 0;
   }
 
@@ -317,8 +325,8 @@ public final class RequestMemory {
    * Returns whether any unauthenticated client's request is currently waiting for a permit to use a
    * larger receive buffer.
    */
-  public boolean isScarceForUnauthenticated() {
-    return unauthenticatedShares.stream().anyMatch(UnauthenticatedShare::isScarce);
+  public boolean hasWaitingUnauthenticatedRequests() {
+    return unauthenticatedShares.stream().anyMatch(UnauthenticatedShare::hasWaiters);
   }
 
   /**

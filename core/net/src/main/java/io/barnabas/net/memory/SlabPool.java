@@ -27,8 +27,8 @@ public final class SlabPool {
    */
   private static final long SPARE_BYTES_PER_PROCESSOR = 2L << 20;
 
-  private static final int LEAST_PROCESSORS = 2;
-  private static final int MOST_PROCESSORS = 16;
+  private static final int MIN_PROCESSORS = 2;
+  private static final int MAX_PROCESSORS = 16;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final List<Deque<Slab>> spare = new ArrayList<>();
@@ -39,13 +39,13 @@ public final class SlabPool {
 
   public SlabPool(int processors) {
     maxSpareBytes =
-        SPARE_BYTES_PER_PROCESSOR * Math.clamp(processors, LEAST_PROCESSORS, MOST_PROCESSORS);
+        SPARE_BYTES_PER_PROCESSOR * Math.clamp(processors, MIN_PROCESSORS, MAX_PROCESSORS);
     for (int i = 0; i < CAPACITIES.length; i++) {
       spare.add(new ArrayDeque<>());
     }
   }
 
-  /** The capacity of the slab that {@link #take} returns for this many bytes. */
+  /** The capacity of the slab that {@link #acquire} returns for this many bytes. */
   static int capacityFor(int bytes) {
     int index = indexOf(bytes);
     if (index < CAPACITIES.length) {
@@ -64,9 +64,10 @@ public final class SlabPool {
 
   /**
    * Returns an off-heap buffer of at least this many bytes, reusing a spare one if possible.
+   *
    * @throws NoMemoryException if the JVM cannot allocate more memory outside the heap
    */
-  public Slab take(int bytes) throws NoMemoryException {
+  public Slab acquire(int bytes) throws NoMemoryException {
     int capacity = capacityFor(bytes);
     Slab found = takeSpare(bytes, capacity);
     if (found != null) {
@@ -109,14 +110,15 @@ public final class SlabPool {
    * Returns a buffer to the pool, which keeps it as a spare or frees it. The caller must not use it
    * any more.
    */
-  public void give(Slab slab) {
+  public void release(Slab slab) {
     int capacity = slab.capacity();
     int index = indexOf(capacity);
     List<Slab> surplus;
     lock.lock();
     try {
       usedBytes -= capacity;
-      surplus = closed || index == CAPACITIES.length ? List.of(slab) : keep(slab, index);
+      surplus =
+          closed || index == CAPACITIES.length ? List.of(slab) : addSpareAndEvict(slab, index);
     } finally {
       lock.unlock();
     }
@@ -128,7 +130,7 @@ public final class SlabPool {
    * limit. They are taken from the size with the most spare bytes, so that leftovers of an earlier
    * load cannot crowd out other sizes.
    */
-  private List<Slab> keep(Slab slab, int index) {
+  private List<Slab> addSpareAndEvict(Slab slab, int index) {
     spare.get(index).addLast(slab);
     spareBytes += slab.capacity();
     List<Slab> surplus = new ArrayList<>(0);

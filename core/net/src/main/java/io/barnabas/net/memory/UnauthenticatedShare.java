@@ -16,48 +16,49 @@ public final class UnauthenticatedShare {
 
   // Under the monitor.
   private final Queue<Object> waiters = new ArrayDeque<>(1);
-  private long freePlaces;
+  private long freePermits;
 
-  private volatile boolean isScarce;
+  private volatile boolean hasWaiters;
 
   /** Creates a share that admits the given number of requests at a time. */
   UnauthenticatedShare(Monitor monitor, long places) {
     this.monitor = monitor;
-    freePlaces = places;
+    freePermits = places;
   }
 
   /**
    * Acquires a permit for one unauthenticated request, and blocks until one is free. Waiters are
    * served in order.
+   *
    * @param givenUp whether the caller no longer needs the permit; see {@link #wakeWaiters}
    * @throws ClosedChannelException if the caller no longer needs the permit
    */
   @SuppressWarnings("ReferenceEquality") // Tickets are compared by identity.
-  public void enter(BooleanSupplier givenUp) throws ClosedChannelException {
+  public void acquirePermit(BooleanSupplier givenUp) throws ClosedChannelException {
     Object ticket = new Object();
     monitor.lock();
     try {
       waiters.add(ticket);
-      while (waiters.peek() != ticket || freePlaces == 0) {
+      while (waiters.peek() != ticket || freePermits == 0) {
         if (givenUp.getAsBoolean()) {
           throw new ClosedChannelException();
         }
-        isScarce = true;
+        hasWaiters = true;
         monitor.await();
       }
-      freePlaces--;
+      freePermits--;
     } finally {
       waiters.remove(ticket);
-      isScarce = !waiters.isEmpty();
+      hasWaiters = !waiters.isEmpty();
       signalIfFree();
       monitor.unlock();
     }
   }
 
-  public void leave() {
+  public void releasePermit() {
     monitor.lock();
     try {
-      freePlaces++;
+      freePermits++;
       signalIfFree();
     } finally {
       monitor.unlock();
@@ -65,14 +66,14 @@ public final class UnauthenticatedShare {
   }
 
   private void signalIfFree() {
-    if (freePlaces > 0) {
+    if (freePermits > 0) {
       monitor.signalAll();
     }
   }
 
   /** Returns whether any request is currently waiting for a permit. */
-  boolean isScarce() {
-    return isScarce;
+  boolean hasWaiters() {
+    return hasWaiters;
   }
 
   /**

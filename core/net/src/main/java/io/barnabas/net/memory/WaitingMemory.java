@@ -12,6 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Bounds the heap of large requests and responses that are waiting, over all connections.
  * Thread-safe.
+ *
  * <p>A client decides how long its fetch or its unread response waits, and closing its connection
  * frees both. So the connections that have waited longest are closed to make space. But a request
  * in the queue of a coordinator or the controller stays there even without its connection, so
@@ -52,9 +53,10 @@ public final class WaitingMemory {
 
   /**
    * Opens the account in which one connection counts the heap of its waiting fetches and responses.
+   *
    * @param evict closes the connection when its memory is needed
    */
-  public Account open(Runnable evict) {
+  public Account openAccount(Runnable evict) {
     return new Account(evict);
   }
 
@@ -76,7 +78,7 @@ public final class WaitingMemory {
      * connections then exceeds the bound, closes the other connections that have held memory
      * longest.
      */
-    public void hold(long moreBytes) {
+    public void addHeldBytes(long moreBytes) {
       List<Account> evicted = new ArrayList<>(0);
       lock.lock();
       try {
@@ -110,7 +112,7 @@ public final class WaitingMemory {
      * Returns the bound, shared by all connections, on requests that wait for a coordinator, the
      * controller or another node.
      */
-    public Queued requests() {
+    public Queued queuedRequests() {
       return requests;
     }
 
@@ -118,7 +120,7 @@ public final class WaitingMemory {
      * Returns the bound, shared by all connections, on waiting Produce requests. It is separate so
      * that a slow follower cannot block other kinds of requests.
      */
-    public Queued writes() {
+    public Queued queuedWrites() {
       return writes;
     }
 

@@ -23,7 +23,7 @@ final class AuthenticatedConnection extends ForwardingConnection {
    * Returns whether the connection's SASL session is about to expire, so that it must not be used
    * for new requests. Returns false for null and for connections without such a limit.
    */
-  static boolean isOver(@Nullable Connection connection, long nowNanos) {
+  static boolean isSessionExpiring(@Nullable Connection connection, long nowNanos) {
     return connection instanceof AuthenticatedConnection it && nowNanos - it.endsNanos >= 0;
   }
 }

@@ -48,13 +48,13 @@ final class ConnectTimeouts {
     } catch (IOException e) {
       // Only the TCP connection times out with a SocketTimeoutException.
       if (!(e instanceof SocketTimeoutException) && clock.nanoTime() - beganNanos >= timeoutNanos) {
-        raise(peer, timeoutNanos);
+        doubleTimeout(peer, timeoutNanos);
       }
       throw e;
     }
   }
 
-  private void raise(InetSocketAddress peer, long timeoutNanos) {
+  private void doubleTimeout(InetSocketAddress peer, long timeoutNanos) {
     if (raisedTimeoutsNanos.size() >= MAX_ADDRESSES) {
       raisedTimeoutsNanos.clear();
     }

@@ -19,14 +19,14 @@ final class FirstRequests {
    *
    * @throws IOException if the peer gives no valid response
    */
-  static ApiMessage ask(Connection open, PeerExchange exchange) throws IOException {
+  static ApiMessage sendAndReceive(Connection open, PeerExchange exchange) throws IOException {
     open.write(exchange.frame());
     int bytes = read(open, Integer.BYTES).getInt();
     if (bytes < Integer.BYTES || bytes > MAX_RESPONSE_BYTES) {
       throw new IOException("a response to %s of %s bytes".formatted(exchange, bytes));
     }
     ByteBuffer body = read(open, bytes);
-    if (!exchange.hasId(body.getInt())) {
+    if (!exchange.hasCorrelationId(body.getInt())) {
       throw new IOException("a response to no request");
     }
     return parse(exchange, body);
@@ -38,7 +38,7 @@ final class FirstRequests {
    */
   private static ApiMessage parse(PeerExchange exchange, ByteBuffer body) throws IOException {
     try {
-      return exchange.read(body);
+      return exchange.parseResponse(body);
     } catch (RuntimeException e) {
       throw new IOException("a response to %s that cannot be read: %s".formatted(exchange, e), e);
     }

@@ -60,6 +60,7 @@ final class PeerConnection {
 
   /**
    * Starts the thread that opens the connection and writes its requests.
+   *
    * @param onEnd called once by that thread after the connection has ended
    */
   void start(String name, Runnable onEnd) {
@@ -88,7 +89,7 @@ final class PeerConnection {
     monitor.lock();
     try {
       if (ended != null
-          || AuthenticatedConnection.isOver(connection, world.clock().nanoTime())
+          || AuthenticatedConnection.isSessionExpiring(connection, world.clock().nanoTime())
           || (limits.replacesLate() && hasLateReply())) {
         return false;
       }
@@ -99,13 +100,14 @@ final class PeerConnection {
                 new NotSentException("Too many requests to %s wait".formatted(peer)));
         return true;
       }
-      exchange.number(++lastCorrelationId);
+      exchange.setCorrelationId(++lastCorrelationId);
       queued.add(exchange);
-      exchange.timedBy(
+      exchange.setTimer(
           world
               .clock()
               .schedule(
-                  TimeUnit.MILLISECONDS.toNanos(timeoutMs), () -> expire(exchange, timeoutMs)));
+                  TimeUnit.MILLISECONDS.toNanos(timeoutMs),
+                  () -> timeOutRequest(exchange, timeoutMs)));
       monitor.signalAll();
       return true;
     } finally {
@@ -134,7 +136,7 @@ final class PeerConnection {
     }
   }
 
-  private void expire(PeerExchange exchange, int timeoutMs) {
+  private void timeOutRequest(PeerExchange exchange, int timeoutMs) {
     String what = "%s: no response to %s within %s ms".formatted(peer, exchange, timeoutMs);
     boolean neverSent;
     boolean waits;
@@ -168,7 +170,7 @@ final class PeerConnection {
       silentNanos = world.clock().nanoTime() - Math.max(late.sentNanos(), lastReplyNanos);
       leftNanos = TimeUnit.MILLISECONDS.toNanos(limits.maxSilenceMs()) - silentNanos;
       if (leftNanos > 0) {
-        late.timedBy(world.clock().schedule(leftNanos, () -> endIfSilent(late)));
+        late.setTimer(world.clock().schedule(leftNanos, () -> endIfSilent(late)));
       }
     } finally {
       monitor.unlock();
@@ -215,23 +217,24 @@ final class PeerConnection {
 
   private void run(String name) {
     try (Connection open = timeouts.connect(address)) {
-      opened(open);
-      PeerVersions served = askVersions(open, name);
+      registerOpenedConnection(open);
+      PeerVersions served = requestApiVersions(open, name);
       versions.complete(served);
-      WorldThread reader = world.threads().startVirtual(name + "-replies", () -> readAll(open));
+      WorldThread reader =
+          world.threads().startVirtual(name + "-replies", () -> readResponses(open));
       try {
-        for (PeerExchange next = next(); next != null; next = next()) {
-          if (isServed(next, served)) {
+        for (PeerExchange next = awaitNextRequest(); next != null; next = awaitNextRequest()) {
+          if (adaptVersionOrFail(next, served)) {
             open.write(next.frame());
           }
         }
       } catch (IOException e) {
-        end(broken(e));
+        end(withPeerAddress(e));
       }
       end(new IOException("%s: the connection has ended".formatted(peer)));
       reader.join();
     } catch (IOException e) {
-      end(broken(e));
+      end(withPeerAddress(e));
     }
     failAll();
   }
@@ -240,7 +243,7 @@ final class PeerConnection {
    * Requests the peer's supported API versions, within the connect timeout. Every new connection
    * does this, because the peer may have restarted with another release.
    */
-  private PeerVersions askVersions(Connection open, String name) throws IOException {
+  private PeerVersions requestApiVersions(Connection open, String name) throws IOException {
     Clock.Timer timer =
         world
             .clock()
@@ -248,13 +251,13 @@ final class PeerConnection {
                 TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs()),
                 () -> end(new IOException("%s: no response in time".formatted(peer))));
     try {
-      return PeerVersions.ask(open, name);
+      return PeerVersions.requestFromPeer(open, name);
     } finally {
       timer.cancel();
     }
   }
 
-  private void opened(Connection open) {
+  private void registerOpenedConnection(Connection open) {
     boolean tooLate;
     monitor.lock();
     try {
@@ -273,13 +276,13 @@ final class PeerConnection {
    * Blocks until a request is queued, marks it as in flight and returns it. Returns null when the
    * connection has ended or was idle for too long.
    */
-  private @Nullable PeerExchange next() {
+  private @Nullable PeerExchange awaitNextRequest() {
     monitor.lock();
     try {
       while (ended == null) {
         PeerExchange next = queued.poll();
         if (next != null) {
-          next.sentAt(world.clock().nanoTime());
+          next.setSentNanos(world.clock().nanoTime());
           inFlight.add(next);
           return next;
         }
@@ -301,9 +304,9 @@ final class PeerConnection {
    * Converts the request to a version that the peer supports, and returns true. If there is no such
    * version, fails the request as not sent and returns false.
    */
-  private boolean isServed(PeerExchange exchange, PeerVersions served) {
+  private boolean adaptVersionOrFail(PeerExchange exchange, PeerVersions served) {
     try {
-      exchange.fit(served);
+      exchange.adaptToPeerVersions(served);
       return true;
     } catch (UnsupportedVersionException e) {
       monitor.lock();
@@ -342,14 +345,14 @@ final class PeerConnection {
     notSent.forEach(exchange -> exchange.reply().completeExceptionally(neverSent));
   }
 
-  private IOException broken(IOException cause) {
+  private IOException withPeerAddress(IOException cause) {
     String why = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     return new IOException("%s: %s".formatted(peer, why), cause);
   }
 
   // --- the reading thread
 
-  private void readAll(Connection open) {
+  private void readResponses(Connection open) {
     try {
       ByteBuffer head = ByteBuffer.allocateDirect(REPLY_HEAD_BYTES);
       while (true) {
@@ -357,15 +360,15 @@ final class PeerConnection {
         receive(open, head.getInt(), head.getInt());
       }
     } catch (IOException e) {
-      end(broken(e));
+      end(withPeerAddress(e));
     } catch (RuntimeException | OutOfMemoryError e) {
       end(new IOException("%s: a response that cannot be read: %s".formatted(peer, e), e));
     }
   }
 
   private void receive(Connection open, int length, int correlationId) throws IOException {
-    PeerExchange exchange = oldest();
-    if (exchange == null || !exchange.hasId(correlationId)) {
+    PeerExchange exchange = oldestInFlight();
+    if (exchange == null || !exchange.hasCorrelationId(correlationId)) {
       throw new IOException("a response to no request, or not to the oldest");
     }
     int rest = length - Integer.BYTES;
@@ -376,12 +379,12 @@ final class PeerConnection {
     }
     ByteBuffer bytes = ByteBuffer.allocate(rest);
     Connection.fill(open, bytes);
-    ApiMessage message = exchange.read(bytes);
-    replied(exchange);
+    ApiMessage message = exchange.parseResponse(bytes);
+    recordResponse(exchange);
     exchange.reply().complete(message);
   }
 
-  private @Nullable PeerExchange oldest() {
+  private @Nullable PeerExchange oldestInFlight() {
     monitor.lock();
     try {
       return inFlight.peek();
@@ -390,7 +393,7 @@ final class PeerConnection {
     }
   }
 
-  private void replied(PeerExchange exchange) {
+  private void recordResponse(PeerExchange exchange) {
     monitor.lock();
     try {
       inFlight.remove(exchange);

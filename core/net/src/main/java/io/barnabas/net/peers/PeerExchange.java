@@ -67,8 +67,8 @@ final class PeerExchange {
    * @throws org.apache.kafka.common.errors.UnsupportedVersionException if no common version can
    *     express the request
    */
-  void fit(PeerVersions peer) {
-    short known = peer.newest(api, version);
+  void adaptToPeerVersions(PeerVersions peer) {
+    short known = peer.newestCommonVersion(api, version);
     if (known != version) {
       ByteBuffer written = frame.duplicate().position(Integer.BYTES);
       RequestHeader.parse(written);
@@ -80,16 +80,16 @@ final class PeerExchange {
   }
 
   /** Sets the request's correlation id. Must be called before the request is sent. */
-  void number(int id) {
+  void setCorrelationId(int id) {
     correlationId = id;
   }
 
   /** Whether a response with this correlation id belongs to the request. */
-  boolean hasId(int id) {
+  boolean hasCorrelationId(int id) {
     return correlationId == id;
   }
 
-  void sentAt(long nanos) {
+  void setSentNanos(long nanos) {
     sentNanos = nanos;
   }
 
@@ -98,7 +98,7 @@ final class PeerExchange {
   }
 
   /** Stores the request's timeout timer, so that {@link #cancelTimer} can cancel it. */
-  void timedBy(Clock.Timer next) {
+  void setTimer(Clock.Timer next) {
     timer = next;
   }
 
@@ -116,11 +116,11 @@ final class PeerExchange {
    *
    * @throws RuntimeException if the bytes are no reply to this request
    */
-  ApiMessage read(ByteBuffer bytes) {
-    return read(new ByteBufferAccessor(bytes));
+  ApiMessage parseResponse(ByteBuffer bytes) {
+    return parseResponse(new ByteBufferAccessor(bytes));
   }
 
-  ApiMessage read(Readable in) {
+  ApiMessage parseResponse(Readable in) {
     if (api.responseHeaderVersion(version) >= 1) {
       int taggedFields = in.readUnsignedVarint();
       for (int i = 0; i < taggedFields; i++) {

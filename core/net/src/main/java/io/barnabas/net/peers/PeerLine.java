@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A blocking connection for one thread that repeatedly sends a request to a peer and waits for the
  * response. That thread writes and reads the socket itself, so a round trip wakes no other thread.
- * Any thread may abort the wait with {@link #breakIn}.
+ * Any thread may abort the wait with {@link #abortRequest}.
  */
 public final class PeerLine implements AutoCloseable {
   private static final int HEAD_BYTES = 2 * Integer.BYTES;
@@ -89,15 +89,18 @@ public final class PeerLine implements AutoCloseable {
    * The reason why the current or next request is aborted, or null if it is not. Written under the
    * lock.
    */
-  private volatile @Nullable String brokenBy;
+  private volatile @Nullable String abortReason;
 
-  /** The deadline for the current request's response. Only valid while {@link #waits} is true. */
+  /**
+   * The deadline for the current request's response. Only valid while {@link #isAwaitingResponse}
+   * is true.
+   */
   private volatile long dueNanos;
 
-  private volatile boolean waits;
+  private volatile boolean isAwaitingResponse;
 
   /** Whether the reply has begun to arrive. */
-  private volatile boolean comes;
+  private volatile boolean isResponseArriving;
 
   // Only the thread that sends the requests uses the following fields.
   private @Nullable InetSocketAddress address;
@@ -108,6 +111,7 @@ public final class PeerLine implements AutoCloseable {
 
   /**
    * Creates a client on the {@code World}'s network. It connects with the first request.
+   *
    * @param purpose the client id that peers see
    * @param limits the limits for each connection
    */
@@ -117,8 +121,9 @@ public final class PeerLine implements AutoCloseable {
 
   /**
    * Creates a client that connects over the given network, such as one with TLS.
+   *
    * @param resize receives each new capacity of the response buffer in bytes, and returns whether
-   * it is allowed
+   *     it is allowed
    */
   public PeerLine(
       World world, Network network, String purpose, PeerLimits limits, IntPredicate resize) {
@@ -132,21 +137,22 @@ public final class PeerLine implements AutoCloseable {
   /**
    * Sends a request and blocks until its response arrives. The response's records and byte buffers
    * are valid until the next request.
+   *
    * @param newest the newest version in which this node can write the request; the request is sent
-   * in the newest version that the peer supports too
+   *     in the newest version that the peer supports too
    * @param waitMs the time for which the peer may delay its response; the silence limit is added to
-   * it
+   *     it
    * @throws IOException if there is no response. The next request then opens a new connection,
-   * unless this request was aborted before sending and the connection was slow to open
+   *     unless this request was aborted before sending and the connection was slow to open
    */
-  public ApiMessage ask(
+  public ApiMessage sendAndReceive(
       InetSocketAddress to, ApiKeys api, short newest, ApiMessage request, int waitMs)
       throws IOException {
     PeerExchange exchange = PeerExchange.of(api, newest, purpose, request);
-    return ask(
+    return sendAndReceive(
         to,
         served -> {
-          exchange.fit(served);
+          exchange.adaptToPeerVersions(served);
           return exchange;
         },
         ByteBufferAccessor::new,
@@ -157,22 +163,23 @@ public final class PeerLine implements AutoCloseable {
    * Sends a request to a broker of another cluster as an ordinary client, and blocks until the
    * response arrives. Any version that both sides support is acceptable, and the heap for the
    * parsed response is bounded.
+   *
    * @param request builds the request for a version
    */
-  public ApiMessage askAsClient(
+  public ApiMessage sendAndReceiveAsClient(
       InetSocketAddress to, ApiKeys api, short newest, IntFunction<ApiMessage> request, int waitMs)
       throws IOException {
-    return ask(
+    return sendAndReceive(
         to,
         served -> {
-          short version = served.newest(api, api.oldestVersion(), newest);
+          short version = served.newestCommonVersion(api, api.oldestVersion(), newest);
           return PeerExchange.of(api, version, purpose, request.apply(version));
         },
         RequestBytes::new,
         waitMs);
   }
 
-  private ApiMessage ask(
+  private ApiMessage sendAndReceive(
       InetSocketAddress to,
       Function<PeerVersions, PeerExchange> request,
       Function<ByteBuffer, Readable> reader,
@@ -181,16 +188,17 @@ public final class PeerLine implements AutoCloseable {
     int correlationId = ++lastCorrelationId;
     boolean replied = false;
     try {
-      Connection open = connected(to);
+      Connection open = ensureConnected(to);
       PeerExchange exchange = request.apply(versions(open));
-      exchange.number(correlationId);
-      beginWait(TimeUnit.MILLISECONDS.toNanos(waitMs));
+      exchange.setCorrelationId(correlationId);
+      startResponseDeadline(TimeUnit.MILLISECONDS.toNanos(waitMs));
       open.write(exchange.frame());
-      ApiMessage reply = exchange.read(reader.apply(receive(open, exchange)));
+      ApiMessage reply = exchange.parseResponse(reader.apply(receive(open, exchange)));
       replied = true;
       return reply;
     } catch (IOException e) {
-      throw new IOException("%s:%s: %s".formatted(to.getHostString(), to.getPort(), why(e)), e);
+      throw new IOException(
+          "%s:%s: %s".formatted(to.getHostString(), to.getPort(), failureReason(e)), e);
     } catch (UnsupportedVersionException e) {
       throw new IOException(
           "%s:%s: %s".formatted(to.getHostString(), to.getPort(), e.getMessage()), e);
@@ -200,14 +208,14 @@ public final class PeerLine implements AutoCloseable {
               .formatted(to.getHostString(), to.getPort(), e),
           e);
     } finally {
-      boolean givenUpUnsent = !waits && brokenBy != null;
+      boolean givenUpUnsent = !isAwaitingResponse && abortReason != null;
       if (!replied && !(givenUpUnsent && graceNanos > 0)) {
-        end();
+        disconnect();
       }
-      waits = false;
-      comes = false;
-      if (brokenBy != null) {
-        heardOf();
+      isAwaitingResponse = false;
+      isResponseArriving = false;
+      if (abortReason != null) {
+        clearAbortReason();
       }
     }
   }
@@ -216,15 +224,15 @@ public final class PeerLine implements AutoCloseable {
    * Sets the response deadline just before a request is written. Throws if the request has already
    * been aborted.
    */
-  private void beginWait(long delayNanos) throws IOException {
+  private void startResponseDeadline(long delayNanos) throws IOException {
     lock.lock();
     try {
-      if (brokenBy != null) {
-        throw new IOException(brokenBy);
+      if (abortReason != null) {
+        throw new IOException(abortReason);
       }
       lastAskedNanos = world.clock().nanoTime();
       dueNanos = lastAskedNanos + delayNanos + maxSilenceNanos();
-      waits = true;
+      isAwaitingResponse = true;
     } finally {
       lock.unlock();
     }
@@ -237,16 +245,16 @@ public final class PeerLine implements AutoCloseable {
   private PeerVersions versions(Connection open) throws IOException {
     PeerVersions known = versions;
     if (known == null) {
-      beginWait(0);
-      known = PeerVersions.ask(open, purpose);
-      waits = false;
+      startResponseDeadline(0);
+      known = PeerVersions.requestFromPeer(open, purpose);
+      isAwaitingResponse = false;
       versions = known;
     }
     return known;
   }
 
-  private String why(IOException e) {
-    String broken = brokenBy;
+  private String failureReason(IOException e) {
+    String broken = abortReason;
     if (broken != null) {
       return broken;
     }
@@ -256,10 +264,10 @@ public final class PeerLine implements AutoCloseable {
   /**
    * Clears the abort reason after the aborted request has ended, so that the next request can run.
    */
-  private void heardOf() {
+  private void clearAbortReason() {
     lock.lock();
     try {
-      brokenBy = null;
+      abortReason = null;
     } finally {
       lock.unlock();
     }
@@ -269,7 +277,7 @@ public final class PeerLine implements AutoCloseable {
    * Returns the current connection if it leads to this peer, was used recently and has a valid SASL
    * session. Otherwise opens a new connection.
    */
-  private Connection connected(InetSocketAddress to) throws IOException {
+  private Connection ensureConnected(InetSocketAddress to) throws IOException {
     lock.lock();
     try {
       checkOpen();
@@ -277,14 +285,14 @@ public final class PeerLine implements AutoCloseable {
       long idleNanos = world.clock().nanoTime() - lastAskedNanos;
       if (present != null
           && to.equals(address)
-          && !AuthenticatedConnection.isOver(present, world.clock().nanoTime())
+          && !AuthenticatedConnection.isSessionExpiring(present, world.clock().nanoTime())
           && idleNanos < TimeUnit.MILLISECONDS.toNanos(limits.maxIdleMs())) {
         return present;
       }
     } finally {
       lock.unlock();
     }
-    end();
+    disconnect();
     long beganNanos = world.clock().nanoTime();
     Connection opened = timeouts.connect(to);
     address = to;
@@ -299,7 +307,7 @@ public final class PeerLine implements AutoCloseable {
       lastAskedNanos = world.clock().nanoTime();
       long tookNanos = lastAskedNanos - beganNanos;
       graceNanos = tookNanos < COSTLY_NANOS ? 0 : Math.min(tookNanos, MAX_GRACE_NANOS);
-      watchAfter(maxSilenceNanos());
+      scheduleTimeoutCheck(maxSilenceNanos());
       return opened;
     } finally {
       lock.unlock();
@@ -314,17 +322,17 @@ public final class PeerLine implements AutoCloseable {
 
   /** Reads one whole reply. Returns the bytes after its correlation id. */
   private ByteBuffer receive(Connection open, PeerExchange exchange) throws IOException {
-    shrink();
+    shrinkBufferIfUnused();
     ByteBuffer bytes = memory.clear();
     readUpTo(HEAD_BYTES, open, bytes);
-    comes = true;
+    isResponseArriving = true;
     int end = Integer.BYTES + bytes.getInt(0);
     if (end < HEAD_BYTES || end - Integer.BYTES > limits.maxReplyBytes()) {
       throw new IOException(
           "a response to %s of %s bytes; at most %s are taken"
               .formatted(exchange, end - Integer.BYTES, limits.maxReplyBytes()));
     }
-    if (!exchange.hasId(bytes.getInt(Integer.BYTES))) {
+    if (!exchange.hasCorrelationId(bytes.getInt(Integer.BYTES))) {
       throw new IOException("a response to no request, or not to the last");
     }
     if (bytes.capacity() < end) {
@@ -355,7 +363,7 @@ public final class PeerLine implements AutoCloseable {
    * Releases a large buffer that no recent reply has needed. Otherwise the node's connections could
    * together fill the memory outside the heap.
    */
-  private void shrink() {
+  private void shrinkBufferIfUnused() {
     if (memory.capacity() > 2 * MAX_SPARE_BYTES
         && lastAskedNanos - lastLongNanos > KEEP_NANOS
         && resize.test(SMALLEST_BYTES)) {
@@ -364,7 +372,7 @@ public final class PeerLine implements AutoCloseable {
   }
 
   /** Returns the current capacity of the response buffer in bytes. */
-  int keptBytes() {
+  int bufferCapacityBytes() {
     return memory.capacity();
   }
 
@@ -381,21 +389,22 @@ public final class PeerLine implements AutoCloseable {
   /**
    * Aborts the current request, or the next one if none is in progress. A response that has begun
    * to arrive may finish, because with repeated aborts a long response would never arrive.
+   *
    * <p>Aborting a sent request closes the connection, and reconnecting costs a TLS handshake and
    * authentication. So if the connection was slow to open, the response gets that much time to
    * arrive first.
    */
-  public void breakIn() {
+  public void abortRequest() {
     if (graceNanos == 0) {
-      cutIf(() -> !comes, GIVEN_UP);
+      abortIf(() -> !isResponseArriving, GIVEN_UP);
       return;
     }
     long askedNanos;
     long leftNanos;
     lock.lock();
     try {
-      brokenBy = GIVEN_UP;
-      if (!waits) {
+      abortReason = GIVEN_UP;
+      if (!isAwaitingResponse) {
         return;
       }
       askedNanos = lastAskedNanos;
@@ -404,9 +413,9 @@ public final class PeerLine implements AutoCloseable {
       lock.unlock();
     }
     if (leftNanos > 0) {
-      world.clock().schedule(leftNanos, () -> giveUp(askedNanos));
+      world.clock().schedule(leftNanos, () -> abortRequestSentAt(askedNanos));
     } else {
-      giveUp(askedNanos);
+      abortRequestSentAt(askedNanos);
     }
   }
 
@@ -414,22 +423,23 @@ public final class PeerLine implements AutoCloseable {
    * Aborts the request that was sent at the given time, unless it has completed or its response has
    * begun to arrive.
    */
-  private void giveUp(long askedNanos) {
-    cutIf(() -> waits && !comes && lastAskedNanos == askedNanos, GIVEN_UP);
+  private void abortRequestSentAt(long askedNanos) {
+    abortIf(
+        () -> isAwaitingResponse && !isResponseArriving && lastAskedNanos == askedNanos, GIVEN_UP);
   }
 
   /**
    * Aborts the request and closes the connection if the condition holds. The condition is tested
    * under the lock, so that no request can begin between the test and the abort.
    */
-  private void cutIf(BooleanSupplier isDue, String why) {
+  private void abortIf(BooleanSupplier isDue, String why) {
     Runnable ending;
     lock.lock();
     try {
       if (!isDue.getAsBoolean()) {
         return;
       }
-      brokenBy = why;
+      abortReason = why;
       ending = detach();
     } finally {
       lock.unlock();
@@ -446,10 +456,10 @@ public final class PeerLine implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    end();
+    disconnect();
   }
 
-  private void end() {
+  private void disconnect() {
     Runnable ending;
     lock.lock();
     try {
@@ -483,12 +493,12 @@ public final class PeerLine implements AutoCloseable {
    * Schedules the next check for an overdue response. One timer serves all requests, because a
    * timer for each would cost as much as sending the request.
    */
-  private void watchAfter(long nanos) {
-    timer = world.clock().schedule(nanos, this::watch);
+  private void scheduleTimeoutCheck(long nanos) {
+    timer = world.clock().schedule(nanos, this::abortIfOverdue);
   }
 
-  private void watch() {
-    cutIf(this::isOverdue, "there was no response in time");
+  private void abortIfOverdue() {
+    abortIf(this::isOverdue, "there was no response in time");
   }
 
   /**
@@ -499,9 +509,9 @@ public final class PeerLine implements AutoCloseable {
     if (connection == null) {
       return false;
     }
-    long left = waits ? dueNanos - world.clock().nanoTime() : maxSilenceNanos();
+    long left = isAwaitingResponse ? dueNanos - world.clock().nanoTime() : maxSilenceNanos();
     if (left > 0) {
-      watchAfter(left);
+      scheduleTimeoutCheck(left);
     }
     return left <= 0;
   }

@@ -34,13 +34,15 @@ public final class PeerVersions {
   /**
    * Sends an ApiVersions request on a new connection and blocks until the response arrives. No
    * other thread may use the connection yet.
+   *
    * @param purpose the client id that the peer sees
    * @throws IOException if the peer gives no valid response
    */
-  static PeerVersions ask(Connection open, String purpose) throws IOException {
+  static PeerVersions requestFromPeer(Connection open, String purpose) throws IOException {
     PeerExchange exchange =
         PeerExchange.of(ApiKeys.API_VERSIONS, VERSION, purpose, new ApiVersionsRequestData());
-    ApiVersionsResponseData response = (ApiVersionsResponseData) FirstRequests.ask(open, exchange);
+    ApiVersionsResponseData response =
+        (ApiVersionsResponseData) FirstRequests.sendAndReceive(open, exchange);
     if (response.errorCode() != Errors.NONE.code()) {
       throw new IOException(
           "it does not say which versions it serves: " + Errors.forCode(response.errorCode()));
@@ -55,11 +57,11 @@ public final class PeerVersions {
    * @throws UnsupportedVersionException if there is no common version; the message is a sentence
    *     for the operator
    */
-  public short newest(ApiKeys api, short newestHere) {
-    return newest(api, oldestHere(api), newestHere);
+  public short newestCommonVersion(ApiKeys api, short newestHere) {
+    return newestCommonVersion(api, oldestVersionSent(api), newestHere);
   }
 
-  short newest(ApiKeys api, int oldestHere, short newestHere) {
+  short newestCommonVersion(ApiKeys api, int oldestHere, short newestHere) {
     Range range = served.get(api);
     if (range == null) {
       throw new UnsupportedVersionException(
@@ -81,7 +83,7 @@ public final class PeerVersions {
    * Returns the oldest version of an API that this node sends to other nodes. Older versions would
    * silently drop fields that nodes need.
    */
-  private static int oldestHere(ApiKeys api) {
+  private static int oldestVersionSent(ApiKeys api) {
     return switch (api) {
       // Version 13 added topic ids.
       case FETCH -> 13;

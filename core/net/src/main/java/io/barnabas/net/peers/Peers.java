@@ -43,6 +43,7 @@ public final class Peers implements AutoCloseable {
 
   /**
    * Creates a sender that connects to each peer with the first request to it.
+   *
    * @param purpose the prefix of the thread names, and the client id that peers see
    */
   public Peers(World world, String purpose, PeerLimits limits) {
@@ -107,7 +108,7 @@ public final class Peers implements AutoCloseable {
     }
     opened.start(
         "%s-%s:%s".formatted(purpose, address.getHostString(), address.getPort()),
-        () -> ended(address, opened));
+        () -> onConnectionEnded(address, opened));
     return opened;
   }
 
@@ -138,7 +139,7 @@ public final class Peers implements AutoCloseable {
     onConnectionEnd = listener;
   }
 
-  private void ended(InetSocketAddress address, PeerConnection connection) {
+  private void onConnectionEnded(InetSocketAddress address, PeerConnection connection) {
     monitor.lock();
     try {
       connections.remove(address, connection);

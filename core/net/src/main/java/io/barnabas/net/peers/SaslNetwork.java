@@ -88,7 +88,8 @@ public final class SaslNetwork implements Network {
           ? open
           : new AuthenticatedConnection(open, world.clock().nanoTime() + lifetimeNanos / 2);
     } catch (SaslException e) {
-      tell(address, Printable.line(String.valueOf(e.getMessage()), MAX_REASON_CHARACTERS));
+      logFailureOnce(
+          address, Printable.line(String.valueOf(e.getMessage()), MAX_REASON_CHARACTERS));
       throw e;
     } finally {
       timer.cancel();
@@ -98,7 +99,7 @@ public final class SaslNetwork implements Network {
     }
   }
 
-  private void tell(String address, String why) {
+  private void logFailureOnce(String address, String why) {
     if (refusals.size() >= MAX_ADDRESSES) {
       refusals.clear();
     }
@@ -112,12 +113,12 @@ public final class SaslNetwork implements Network {
    * 0 if it never expires.
    */
   private long authenticate(Connection open) throws IOException {
-    SaslClient client = user.begin();
+    SaslClient client = user.createSaslClient();
     SaslHandshakeRequestData handshake =
         new SaslHandshakeRequestData().setMechanism(user.mechanism());
     SaslHandshakeResponseData begun =
         (SaslHandshakeResponseData)
-            FirstRequests.ask(
+            FirstRequests.sendAndReceive(
                 open, PeerExchange.of(ApiKeys.SASL_HANDSHAKE, VERSION, CLIENT_ID, handshake));
     if (begun.errorCode() != Errors.NONE.code()) {
       throw new SaslException(
@@ -142,7 +143,7 @@ public final class SaslNetwork implements Network {
     SaslAuthenticateRequestData request = new SaslAuthenticateRequestData().setAuthBytes(token);
     SaslAuthenticateResponseData response =
         (SaslAuthenticateResponseData)
-            FirstRequests.ask(
+            FirstRequests.sendAndReceive(
                 open, PeerExchange.of(ApiKeys.SASL_AUTHENTICATE, VERSION, CLIENT_ID, request));
     if (response.errorCode() != Errors.NONE.code()) {
       throw new SaslException(String.valueOf(response.errorMessage()));

@@ -14,13 +14,14 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 interface AuthenticationCheck extends AuthenticateCallbackHandler {
   /**
    * Called for each SASL message from the client, before the mechanism runs its callbacks.
+   *
    * @param requestBytes the length of the request with the message; it stays in memory until the
-   * callbacks have run
+   *     callbacks have run
    */
-  void begin(int requestBytes);
+  void beforeSaslMessage(int requestBytes);
 
   /** Why the authentication has failed, if the client's password or token is the cause. */
-  Optional<String> reason();
+  Optional<String> failureReason();
 
   /**
    * Returns for how many milliseconds the client's password or token remains valid, or empty if it

@@ -75,10 +75,12 @@ final class KeyServer implements KeySource {
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NORMAL);
-    return settings.tls().isEmpty() ? builder.build() : builder.sslContext(trusted()).build();
+    return settings.tls().isEmpty()
+        ? builder.build()
+        : builder.sslContext(createSslContext()).build();
   }
 
-  private SSLContext trusted() throws IOException {
+  private SSLContext createSslContext() throws IOException {
     try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
       factory.configure(new ConfigDef().withClientSslSupport().parse(settings.tls()));
       return factory.sslContext();

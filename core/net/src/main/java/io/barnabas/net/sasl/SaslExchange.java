@@ -25,11 +25,12 @@ public final class SaslExchange {
 
   /**
    * Evaluates the client's next SASL message.
+   *
    * @param requestBytes the length of the whole request that carries the message
    * @return the SASL message to send back, which may be empty
    */
   public byte[] respond(byte[] token, int requestBytes) throws RefusedAuthenticationException {
-    check.begin(requestBytes);
+    check.beforeSaslMessage(requestBytes);
     try {
       byte[] response = server.evaluateResponse(token);
       if (mechanism().equals(SaslServers.OAUTHBEARER) && !isComplete()) {
@@ -39,13 +40,14 @@ public final class SaslExchange {
       }
       return response == null ? new byte[0] : response;
     } catch (SaslAuthenticationException e) {
-      throw refused(String.valueOf(e.getMessage()), e);
+      throw authenticationFailure(String.valueOf(e.getMessage()), e);
     } catch (SaslException | RuntimeException e) {
-      throw refused(invalid(), e);
+      throw authenticationFailure(invalidCredentialsMessage(), e);
     } catch (StackOverflowError e) {
       // The regular expressions of Kafka's library use stack space for each character of the token.
       throw new RefusedAuthenticationException(
-          invalid(), "its token of %s bytes is too long to be read".formatted(token.length));
+          invalidCredentialsMessage(),
+          "its token of %s bytes is too long to be read".formatted(token.length));
     }
   }
 
@@ -53,18 +55,18 @@ public final class SaslExchange {
    * Returns the error message for the client. It omits the cause, which could reveal which users
    * exist.
    */
-  private String invalid() {
+  private String invalidCredentialsMessage() {
     return "Authentication failed due to invalid credentials with SASL mechanism " + mechanism();
   }
 
-  private RefusedAuthenticationException refused(String message, Exception cause) {
+  private RefusedAuthenticationException authenticationFailure(String message, Exception cause) {
     return new RefusedAuthenticationException(message, reason(String.valueOf(cause.getMessage())));
   }
 
   private String reason(String cause) {
     return cause.startsWith(WRONG_NONCE)
         ? "its client library has a defect in SCRAM, as librdkafka has before 2.6.1: update it"
-        : check.reason().orElse(RefusedAuthenticationException.quoted(cause));
+        : check.failureReason().orElse(RefusedAuthenticationException.quoted(cause));
   }
 
   public String mechanism() {

@@ -42,6 +42,7 @@ public final class SaslServers {
   /**
    * Creates an instance that checks SCRAM users against the credentials, OAuth tokens with the
    * keys, and PLAIN users against the settings.
+   *
    * @param keys supplies the keys of an issuer; called for each authentication with an OAuth token
    */
   public SaslServers(
@@ -78,13 +79,13 @@ public final class SaslServers {
    * Returns whether this node can verify credentials of the mechanism now. It cannot for SCRAM
    * while it is starting and has not loaded the users.
    */
-  public boolean canJudge(String mechanism) {
-    return credentials.areKnown()
+  public boolean canVerifyCredentials(String mechanism) {
+    return credentials.areLoaded()
         || !(mechanism.equals(SCRAM_SHA_256) || mechanism.equals(SCRAM_SHA_512));
   }
 
   /** Whether a user that has authenticated with SCRAM has no SCRAM credential left. */
-  public boolean isDeleted(String mechanism, String user) {
+  public boolean isScramUserDeleted(String mechanism, String user) {
     return (mechanism.equals(SCRAM_SHA_256) || mechanism.equals(SCRAM_SHA_512))
         && credentials.find(mechanism, user).isEmpty()
         && credentials
@@ -93,14 +94,14 @@ public final class SaslServers {
   }
 
   /** Begins an authentication; empty if the mechanism is not enabled. */
-  public Optional<SaslExchange> begin(String mechanism) {
+  public Optional<SaslExchange> beginExchange(String mechanism) {
     return settings.mechanisms().stream()
         .filter(each -> each.name().equals(mechanism))
         .findFirst()
-        .map(this::begin);
+        .map(this::beginExchange);
   }
 
-  private SaslExchange begin(SaslSettings.Mechanism mechanism) {
+  private SaslExchange beginExchange(SaslSettings.Mechanism mechanism) {
     AuthenticationCheck check =
         mechanism
             .tokens()

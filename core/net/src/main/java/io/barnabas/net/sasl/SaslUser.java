@@ -21,7 +21,7 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
  */
 public record SaslUser(String mechanism, String name, Password password) {
   /** Creates the SASL client for one authentication of this user at another node. */
-  public SaslClient begin() throws SaslException {
+  public SaslClient createSaslClient() throws SaslException {
     try {
       SaslClient client =
           mechanism.equals(SaslServers.PLAIN)

@@ -25,7 +25,7 @@ public interface ScramCredentials {
    * Returns whether the credentials are loaded, so that a user without any really does not exist.
    * This may be false while the node is starting.
    */
-  default boolean areKnown() {
+  default boolean areLoaded() {
     return true;
   }
 }

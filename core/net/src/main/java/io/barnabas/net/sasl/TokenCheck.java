@@ -49,7 +49,7 @@ final class TokenCheck implements AuthenticationCheck {
   }
 
   @Override
-  public void begin(int requestBytes) {
+  public void beforeSaslMessage(int requestBytes) {
     this.requestBytes = requestBytes;
   }
 
@@ -72,17 +72,17 @@ final class TokenCheck implements AuthenticationCheck {
     if (requestBytes <= MAX_HELD_BYTES) {
       // Only the token's text is kept during the wait, because the parsed token can be 100 times as
       // large.
-      keys.await(requestBytes, known -> !lacksKey(asked.tokenValue(), known));
+      keys.awaitKeys(requestBytes, known -> !lacksKey(asked.tokenValue(), known));
     }
     long nowMs = keys.world().clock().wallTimeMillis();
     try {
-      OAuthBearerToken token = read(asked.tokenValue(), nowMs);
+      OAuthBearerToken token = validateToken(asked.tokenValue(), nowMs);
       // An expired token is accepted within the allowed clock skew. Its session lasts for one
       // request.
       lifetimeMs = OptionalLong.of(Math.max(1, token.lifetimeMs() - nowMs));
       asked.token(token);
     } catch (InvalidJwtException e) {
-      refuse(asked, explain(e));
+      refuse(asked, explainRejection(e));
     } catch (MalformedClaimException | JwtValidatorException e) {
       refuse(
           asked,
@@ -112,12 +112,12 @@ final class TokenCheck implements AuthenticationCheck {
     asked.error("invalid_token", null, null);
   }
 
-  private OAuthBearerToken read(String token, long nowMs)
+  private OAuthBearerToken validateToken(String token, long nowMs)
       throws InvalidJwtException, MalformedClaimException {
     JwtConsumer consumer =
         new JwtConsumerBuilder()
             .setJwsAlgorithmConstraints(DISALLOW_NONE)
-            .setVerificationKeyResolver(keys::find)
+            .setVerificationKeyResolver(keys::findSigningKey)
             .setEvaluationTime(NumericDate.fromMilliseconds(nowMs))
             .setAllowedClockSkewInSeconds(expected.clockSkewSeconds())
             .setRequireExpirationTime()
@@ -148,7 +148,7 @@ final class TokenCheck implements AuthenticationCheck {
   }
 
   @Override
-  public Optional<String> reason() {
+  public Optional<String> failureReason() {
     return reason;
   }
 
@@ -158,16 +158,16 @@ final class TokenCheck implements AuthenticationCheck {
   }
 
   /** Says for the log why a token is refused, and what to do about it. */
-  private String explain(InvalidJwtException refusal) {
+  private String explainRejection(InvalidJwtException refusal) {
     if (refusal.hasErrorCode(ErrorCodes.EXPIRED)) {
       return "its token expired at %s. The client must get a new one, or the clocks differ"
           .formatted(expiry(refusal));
     }
-    if (has(refusal, ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING)) {
+    if (hasEitherErrorCode(refusal, ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING)) {
       return "its token is from the issuer %s, and sasl.oauthbearer.expected.issuer is %s"
           .formatted(claim(refusal, "iss"), expected.issuer());
     }
-    if (has(refusal, ErrorCodes.AUDIENCE_INVALID, ErrorCodes.AUDIENCE_MISSING)) {
+    if (hasEitherErrorCode(refusal, ErrorCodes.AUDIENCE_INVALID, ErrorCodes.AUDIENCE_MISSING)) {
       return "its token is for the audience %s, and sasl.oauthbearer.expected.audience is %s"
           .formatted(claim(refusal, "aud"), String.join(",", expected.audiences()));
     }
@@ -190,7 +190,7 @@ final class TokenCheck implements AuthenticationCheck {
         .orElse("its token cannot be read");
   }
 
-  private static boolean has(InvalidJwtException refusal, int one, int other) {
+  private static boolean hasEitherErrorCode(InvalidJwtException refusal, int one, int other) {
     return refusal.hasErrorCode(one) || refusal.hasErrorCode(other);
   }
 

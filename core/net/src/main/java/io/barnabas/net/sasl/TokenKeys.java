@@ -65,6 +65,7 @@ public final class TokenKeys implements AutoCloseable {
 
   /**
    * The keys that are in use after one attempt to reload them.
+   *
    * @param read the sequence number of the attempt
    * @param text the JWKS document as it was read
    */
@@ -77,7 +78,7 @@ public final class TokenKeys implements AutoCloseable {
   private final Monitor monitor;
 
   // Under the monitor.
-  private long begun;
+  private long reloadsStarted;
   private int waitingBytes;
   private boolean closed;
   private volatile Found found = new Found(0, "", new JwksVerificationKeyResolver(List.of()));
@@ -107,7 +108,7 @@ public final class TokenKeys implements AutoCloseable {
   private void run() {
     int failures = 0;
     while (!signal.isClosed()) {
-      failures = read() ? 0 : failures + 1;
+      failures = reloadKeys() ? 0 : failures + 1;
       if (failures > 0) {
         signal.sleepUnlessClosed(TimeUnit.MILLISECONDS.toNanos(retryMs(failures)));
       } else if (signal.sleepUnlessClosed(MIN_PAUSE_NANOS)) {
@@ -127,8 +128,8 @@ public final class TokenKeys implements AutoCloseable {
         settings.refreshMs(), source instanceof KeyFile ? MAX_FILE_PAUSE_MS : MAX_PAUSE_MS);
   }
 
-  private boolean read() {
-    begin();
+  private boolean reloadKeys() {
+    countReloadStart();
     Found before = found;
     try {
       String text = source.read();
@@ -139,7 +140,7 @@ public final class TokenKeys implements AutoCloseable {
       if (isNew) {
         LOG.info("Tokens are checked with new keys from {}: {}", settings.address(), ids(keys));
       }
-      end(text, resolver);
+      publishKeys(text, resolver);
       problem = "";
       world
           .tasks()
@@ -147,8 +148,8 @@ public final class TokenKeys implements AutoCloseable {
           .succeeded(String.valueOf(settings.address()));
       return true;
     } catch (IOException | JoseException | RuntimeException e) {
-      tell(String.valueOf(e.getMessage()), before.text().isEmpty());
-      end(before.text(), before.keys());
+      reportLoadFailure(String.valueOf(e.getMessage()), before.text().isEmpty());
+      publishKeys(before.text(), before.keys());
       return false;
     }
   }
@@ -157,7 +158,7 @@ public final class TokenKeys implements AutoCloseable {
     return keys.stream().map(key -> String.valueOf(key.getKeyId())).collect(joining(", "));
   }
 
-  private void tell(String reason, boolean isFirst) {
+  private void reportLoadFailure(String reason, boolean isFirst) {
     if (!reason.equals(problem)) {
       LOG.error(
           "The keys of tokens at {} cannot be read: {}. {} The node keeps trying; the address is"
@@ -175,19 +176,21 @@ public final class TokenKeys implements AutoCloseable {
         .failed(String.valueOf(settings.address()), reason);
   }
 
-  private void begin() {
-    monitor.runLocked(() -> begun++);
+  private void countReloadStart() {
+    monitor.runLocked(() -> reloadsStarted++);
   }
 
-  private void end(String text, VerificationKeyResolver keys) {
-    monitor.update(() -> found = new Found(begun, text, keys));
+  private void publishKeys(String text, VerificationKeyResolver keys) {
+    monitor.update(() -> found = new Found(reloadsStarted, text, keys));
   }
 
   /**
    * Returns the cached key that verifies the token's signature, without waiting for a reload.
+   *
    * @throws UnresolvableKeyException if the key is not loaded
    */
-  Key find(JsonWebSignature token, List<JsonWebStructure> around) throws UnresolvableKeyException {
+  Key findSigningKey(JsonWebSignature token, List<JsonWebStructure> around)
+      throws UnresolvableKeyException {
     return found.keys().resolveKey(token, around);
   }
 
@@ -195,35 +198,36 @@ public final class TokenKeys implements AutoCloseable {
    * Returns at once if the cached keys satisfy the predicate, and otherwise triggers a reload and
    * waits for it. Also returns if the reload finds no such keys, if it takes too long, or if too
    * many authentications are waiting.
+   *
    * @param requestBytes the length of the authentication's request, which stays in memory meanwhile
    */
-  void await(int requestBytes, Predicate<VerificationKeyResolver> isGood) {
+  void awaitKeys(int requestBytes, Predicate<VerificationKeyResolver> isGood) {
     Found tried = found;
-    if (isGood.test(tried.keys()) || !enter(requestBytes)) {
+    if (isGood.test(tried.keys()) || !tryReserveWaitingBytes(requestBytes)) {
       return;
     }
     try {
-      awaitRead(tried, isGood);
+      awaitReload(tried, isGood);
     } finally {
-      leave(requestBytes);
+      releaseWaitingBytes(requestBytes);
     }
   }
 
-  private void awaitRead(Found first, Predicate<VerificationKeyResolver> isGood) {
+  private void awaitReload(Found first, Predicate<VerificationKeyResolver> isGood) {
     // The number of the next reload is taken before the loading thread is woken, so that the reload
     // after the wake-up counts.
-    long last = nextRead();
+    long last = nextReloadNumber();
     signal.wake();
     long deadlineNanos = world.clock().nanoTime() + MAX_WAIT_NANOS;
     Found tried = first;
-    Found next = after(tried, deadlineNanos);
+    Found next = awaitNewerKeys(tried, deadlineNanos);
     while (next.read() != tried.read() && next.read() < last && !isGood.test(next.keys())) {
       tried = next;
-      next = after(tried, deadlineNanos);
+      next = awaitNewerKeys(tried, deadlineNanos);
     }
   }
 
-  private boolean enter(int requestBytes) {
+  private boolean tryReserveWaitingBytes(int requestBytes) {
     monitor.lock();
     try {
       boolean hasRoom =
@@ -235,19 +239,19 @@ public final class TokenKeys implements AutoCloseable {
     }
   }
 
-  private void leave(int requestBytes) {
+  private void releaseWaitingBytes(int requestBytes) {
     monitor.runLocked(() -> waitingBytes -= requestBytes > SMALL_BYTES ? requestBytes : 0);
   }
 
-  private long nextRead() {
-    return monitor.locked(() -> begun + 1);
+  private long nextReloadNumber() {
+    return monitor.locked(() -> reloadsStarted + 1);
   }
 
   /**
    * Waits for a reload that is newer than the given result, and returns its keys. Returns the
    * unchanged result if the deadline passes or the cache is closed first.
    */
-  private Found after(Found tried, long deadlineNanos) {
+  private Found awaitNewerKeys(Found tried, long deadlineNanos) {
     monitor.lock();
     try {
       boolean waiting = true;

@@ -32,20 +32,20 @@ final class UserCheck implements AuthenticationCheck {
       switch (callback) {
         case NameCallback name -> user = String.valueOf(name.getDefaultName());
         case PlainAuthenticateCallback plain ->
-            plain.authenticated(isPassword(new String(plain.password())));
-        case ScramCredentialCallback scram -> respond(scram);
+            plain.authenticated(verifyPassword(new String(plain.password())));
+        case ScramCredentialCallback scram -> supplyScramCredential(scram);
         default -> throw new UnsupportedCallbackException(callback);
       }
     }
   }
 
-  private boolean isPassword(String given) {
+  private boolean verifyPassword(String given) {
     Password expected = mechanism.users().get(user);
     if (expected == null) {
-      reason = Optional.of("%s has no user %s".formatted(mechanism.name(), shown()));
+      reason = Optional.of("%s has no user %s".formatted(mechanism.name(), printableUserName()));
       return false;
     }
-    reason = Optional.of("the password of the user %s is wrong".formatted(shown()));
+    reason = Optional.of("the password of the user %s is wrong".formatted(printableUserName()));
     // The comparison takes the same time wherever the passwords differ.
     return MessageDigest.isEqual(
         given.getBytes(StandardCharsets.UTF_8), expected.value().getBytes(StandardCharsets.UTF_8));
@@ -56,16 +56,16 @@ final class UserCheck implements AuthenticationCheck {
     reason =
         Optional.of(
             found.isPresent()
-                ? "the password of the user %s is wrong".formatted(shown())
-                : elsewhere()
+                ? "the password of the user %s is wrong".formatted(printableUserName())
+                : mechanismWithCredential()
                     .map(other ->
                         "the user %s has a credential for %s, but none for %s"
-                            .formatted(shown(), other, mechanism.name()))
-                    .orElseGet(() -> "there is no user " + shown()));
+                            .formatted(printableUserName(), other, mechanism.name()))
+                    .orElseGet(() -> "there is no user " + printableUserName()));
     return found;
   }
 
-  private void respond(ScramCredentialCallback asked) {
+  private void supplyScramCredential(ScramCredentialCallback asked) {
     if (asked
         instanceof
         org.apache.kafka.common.security.token.delegation.internals
@@ -93,21 +93,21 @@ final class UserCheck implements AuthenticationCheck {
                 ? "its delegation token is unknown or has expired"
                 : ("the HMAC of the delegation token %s is wrong, or was made with another"
                         + " delegation.token.secret.key")
-                    .formatted(shown()));
+                    .formatted(printableUserName()));
   }
 
-  private Optional<String> elsewhere() {
+  private Optional<String> mechanismWithCredential() {
     return List.of(SaslServers.SCRAM_SHA_256, SaslServers.SCRAM_SHA_512).stream()
         .filter(other -> credentials.find(other, user).isPresent())
         .findFirst();
   }
 
-  private String shown() {
+  private String printableUserName() {
     return RefusedAuthenticationException.quoted(user);
   }
 
   @Override
-  public void begin(int requestBytes) {
+  public void beforeSaslMessage(int requestBytes) {
     // The request's length does not matter, because this check never waits.
   }
 
@@ -126,7 +126,7 @@ final class UserCheck implements AuthenticationCheck {
   }
 
   @Override
-  public Optional<String> reason() {
+  public Optional<String> failureReason() {
     return reason;
   }
 }

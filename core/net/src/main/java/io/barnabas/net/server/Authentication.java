@@ -59,9 +59,9 @@ final class Authentication {
    * Whether the client sends raw SASL tokens without Kafka request headers, as it does after a
    * SaslHandshake of version 0.
    */
-  private boolean bare;
+  private boolean usesRawTokens;
 
-  private volatile boolean isUnjudged;
+  private volatile boolean wasClosedUnverified;
   private int requestBytes;
   private String mechanism = "";
   private long expiresNanos;
@@ -102,8 +102,8 @@ final class Authentication {
   }
 
   /** Returns whether the next frame is a raw SASL token without a Kafka request header. */
-  boolean takesBareToken() {
-    return bare;
+  boolean expectsRawToken() {
+    return usesRawTokens;
   }
 
   /**
@@ -118,8 +118,8 @@ final class Authentication {
    * Returns whether the connection was closed because this node is still starting and could not
    * verify SCRAM credentials yet.
    */
-  boolean isUnjudged() {
-    return isUnjudged;
+  boolean wasClosedUnverified() {
+    return wasClosedUnverified;
   }
 
   /**
@@ -132,10 +132,11 @@ final class Authentication {
   /**
    * Throws if the client may not send this request, because it has not authenticated or its
    * session, token or user is no longer valid. Must be called before the request is parsed and
-   * passed to {@link #handles}.
+   * passed to {@link #handleIfSaslRequest}.
+   *
    * @param frame the request, from its position to its limit
    */
-  void check(ByteBuffer frame) throws MalformedRequestException {
+  void checkRequestAllowed(ByteBuffer frame) throws MalformedRequestException {
     if (hasFailed) {
       // The error response may be queued behind an earlier request. The client must not get another
       // attempt meanwhile.
@@ -168,7 +169,7 @@ final class Authentication {
 
   private void checkNotDeleted(KafkaPrincipal user, short api) throws MalformedRequestException {
     long nowNanos = world.clock().nanoTime();
-    if (!servers.isDeleted(mechanism, user.getName())) {
+    if (!servers.isScramUserDeleted(mechanism, user.getName())) {
       userLastSeenNanos = nowNanos;
     } else if (!CLEANUP_APIS.contains(api) || nowNanos - userLastSeenNanos > CLEANUP_NANOS) {
       throw new MalformedRequestException(Cause.AUTHENTICATION_FAILED, "its user was deleted");
@@ -179,10 +180,11 @@ final class Authentication {
    * Handles a SaslHandshake or SaslAuthenticate request and returns true. Returns false for any
    * other request.
    */
-  boolean handles(RequestDispatcher.Incoming incoming) {
+  boolean handleIfSaslRequest(RequestDispatcher.Incoming incoming) {
     switch (incoming.request()) {
-      case SaslHandshakeRequestData request -> begin(request, incoming.call());
-      case SaslAuthenticateRequestData request -> goOn(request.authBytes(), incoming.call());
+      case SaslHandshakeRequestData request -> handleHandshake(request, incoming.call());
+      case SaslAuthenticateRequestData request ->
+          handleAuthenticate(request.authBytes(), incoming.call());
       default -> {
         return false;
       }
@@ -190,10 +192,10 @@ final class Authentication {
     return true;
   }
 
-  private void begin(SaslHandshakeRequestData request, PendingCall call) {
+  private void handleHandshake(SaslHandshakeRequestData request, PendingCall call) {
     SaslHandshakeResponseData response =
         new SaslHandshakeResponseData().setMechanisms(servers.mechanisms());
-    Optional<SaslExchange> begun = servers.begin(request.mechanism());
+    Optional<SaslExchange> begun = servers.beginExchange(request.mechanism());
     if (begun.isEmpty()) {
       refuse(
           call,
@@ -202,19 +204,19 @@ final class Authentication {
               + String.join(" and ", servers.mechanisms()));
       return;
     }
-    if (!servers.canJudge(request.mechanism())) {
+    if (!servers.canVerifyCredentials(request.mechanism())) {
       // Close without an error response, which would tell the client that its password is wrong.
       // Another node may be able to verify it.
-      isUnjudged = true;
+      wasClosedUnverified = true;
       call.close("this node is starting and does not know the users of SCRAM yet");
       return;
     }
     exchange = begun.get();
-    bare = call.version() == 0;
+    usesRawTokens = call.version() == 0;
     call.respond(response);
   }
 
-  private void goOn(byte[] token, PendingCall call) {
+  private void handleAuthenticate(byte[] token, PendingCall call) {
     SaslAuthenticateResponseData response = new SaslAuthenticateResponseData();
     SaslExchange current = exchange;
     if (current == null) {
@@ -225,7 +227,7 @@ final class Authentication {
       return;
     }
     try {
-      byte[] reply = respond(current, token);
+      byte[] reply = evaluateToken(current, token);
       call.respond(
           response
               .setAuthBytes(reply)
@@ -236,7 +238,7 @@ final class Authentication {
           response
               .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
               .setErrorMessage(e.getMessage()),
-          sentence(e));
+          failureLogMessage(e));
     }
   }
 
@@ -251,31 +253,33 @@ final class Authentication {
     refusals.await(requestBytes);
   }
 
-  private static String sentence(RefusedAuthenticationException e) {
+  private static String failureLogMessage(RefusedAuthenticationException e) {
     return "it failed to authenticate: " + e.reason();
   }
 
   /**
    * Evaluates a raw SASL token that came without a Kafka request header.
+   *
    * @return the token to send back, also without a header
    */
-  byte[] respondBare(byte[] token) throws CloseException {
+  byte[] evaluateRawToken(byte[] token) throws CloseException {
     requestBytes = token.length;
     SaslExchange current = exchange;
     if (current == null) {
       throw new IllegalStateException("No authentication is in progress");
     }
     try {
-      return respond(current, token);
+      return evaluateToken(current, token);
     } catch (RefusedAuthenticationException e) {
-      fail(sentence(e));
-      throw new CloseException(sentence(e));
+      fail(failureLogMessage(e));
+      throw new CloseException(failureLogMessage(e));
     }
   }
 
-  private byte[] respond(SaslExchange current, byte[] token) throws RefusedAuthenticationException {
+  private byte[] evaluateToken(SaslExchange current, byte[] token)
+      throws RefusedAuthenticationException {
     if (principal != null && !current.mechanism().equals(mechanism)) {
-      throw refused(
+      throw reauthenticationFailure(
           "SASL mechanism '%s' requested by client is not supported for re-authentication of"
               + " mechanism '%s'",
           current.mechanism(), mechanism);
@@ -293,7 +297,7 @@ final class Authentication {
             KafkaPrincipal.USER_TYPE, current.user(), current.delegation().isPresent());
     KafkaPrincipal before = principal;
     if (before != null && !before.equals(proved)) {
-      throw refused(
+      throw reauthenticationFailure(
           "Cannot change principals during re-authentication from %s to %s", before, proved);
     }
     expires = current.sessionMs() > 0;
@@ -303,10 +307,11 @@ final class Authentication {
     delegation = current.delegation();
     principal = proved;
     exchange = null;
-    bare = false;
+    usesRawTokens = false;
   }
 
-  private static RefusedAuthenticationException refused(String message, Object before, Object now) {
+  private static RefusedAuthenticationException reauthenticationFailure(
+      String message, Object before, Object now) {
     String sentence = message.formatted(before, now);
     return new RefusedAuthenticationException(sentence, sentence);
   }

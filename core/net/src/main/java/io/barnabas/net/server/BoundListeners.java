@@ -20,20 +20,21 @@ import java.util.stream.Stream;
  */
 public final class BoundListeners implements Closeable {
   private final List<Bound> all;
-  private final List<Bound> usual;
+  private final List<Bound> nonControllerListeners;
 
   /** A listener, its name, and how clients authenticate there. */
   record Bound(String name, Listener listener, Optional<SaslServers> sasl) {}
 
   private BoundListeners(List<Bound> all, int usualCount) {
     this.all = List.copyOf(all);
-    usual = this.all.subList(0, usualCount);
+    nonControllerListeners = this.all.subList(0, usualCount);
   }
 
   /**
    * Binds the ports of all given listeners. If one fails, closes those already bound.
+   *
    * @throws BindException if an address is in use or does not belong to this machine; the message
-   * names it
+   *     names it
    */
   public static BoundListeners bind(World world, List<ListenerBinding> bindings)
       throws IOException {
@@ -43,8 +44,9 @@ public final class BoundListeners implements Closeable {
   /**
    * Binds the ports of all given listeners, including controller listeners that are not advertised
    * to clients. If one fails, closes those already bound.
+   *
    * @param ofControllers listeners that are served like the rest, but are not among the {@link
-   * #addresses}
+   *     #addresses}
    */
   public static BoundListeners bind(
       World world, List<ListenerBinding> bindings, List<ListenerBinding> ofControllers)
@@ -88,22 +90,25 @@ public final class BoundListeners implements Closeable {
   }
 
   /** Returns the bound listeners except the controller listeners. */
-  List<Bound> usual() {
-    return usual;
+  List<Bound> nonControllerListeners() {
+    return nonControllerListeners;
   }
 
-  Set<String> ofControllers() {
-    return all.stream().skip(usual.size()).map(Bound::name).collect(Collectors.toUnmodifiableSet());
+  Set<String> controllerListenerNames() {
+    return all.stream()
+        .skip(nonControllerListeners.size())
+        .map(Bound::name)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** The bound addresses with their real ports, in the order of the bindings. */
   public List<InetSocketAddress> addresses() {
-    return usual.stream().map(each -> each.listener().localAddress()).toList();
+    return nonControllerListeners.stream().map(each -> each.listener().localAddress()).toList();
   }
 
   /** Returns the SASL mechanisms of the named listener, or empty if it does not use SASL. */
   public Optional<SaslServers> sasl(String listener) {
-    return usual.stream()
+    return nonControllerListeners.stream()
         .filter(each -> each.name().equals(listener))
         .findFirst()
         .flatMap(Bound::sasl);

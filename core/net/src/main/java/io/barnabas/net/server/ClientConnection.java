@@ -56,7 +56,7 @@ final class ClientConnection {
   private final FrameReader frames;
   private final ResponseWriter writer;
   private final ResponseQueue responses;
-  private final ReadPauses holds;
+  private final ReadPauses readPauses;
   private final ProduceBurst burst;
   private final WaitingMemory.Account memory;
   private final ConnectionTracker tracker;
@@ -69,11 +69,11 @@ final class ClientConnection {
   private volatile boolean draining;
 
   /** The request whose handler is running on the reading thread, or null if none is. */
-  private volatile RequestDispatcher.@Nullable Incoming underWay;
+  private volatile RequestDispatcher.@Nullable Incoming runningRequest;
 
   /**
    * Whether this connection was accepted beyond the connection limit, in a spare slot. It may then
-   * send only the requests that {@link ConnectionSlots#serves} allows.
+   * send only the requests that {@link ConnectionSlots#allowsRequestInSpareSlot} allows.
    */
   private volatile boolean spare;
 
@@ -87,21 +87,23 @@ final class ClientConnection {
     this.connection = connection;
     writer = new ResponseWriter(connection, shared.pool());
     responses = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Responding());
-    holds = new ReadPauses(shared.world());
-    burst = new ProduceBurst(shared.world().clock(), responses, holds, this::tell);
-    memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
-    tracker = shared.clients().track();
-    authentication = serving.newAuthentication(shared, this::credentialsRefused).orElse(null);
-    session = new Session(client, responses, holds, burst, shared.admission(), shared.counters());
+    readPauses = new ReadPauses(shared.world());
+    burst = new ProduceBurst(shared.world().clock(), responses, readPauses, this::runCallbacks);
+    memory =
+        shared.waiting().openAccount(() -> end("it has waited longest, and the heap is scarce"));
+    tracker = shared.clients().newConnectionTracker();
+    authentication = serving.newAuthentication(shared, this::onCredentialsRefused).orElse(null);
+    session =
+        new Session(client, responses, readPauses, burst, shared.admission(), shared.counters());
     frames =
         new FrameReader(
             connection,
             shared.memory(),
             shared.limits().maxRequestBytes(),
-            this::beforeWaiting,
+            this::flushBeforeBlocking,
             responses::isEnded);
     if (authentication != null) {
-      frames.expect(false, authentication.maxTokenBytes(), false);
+      frames.setFrameLimits(false, authentication.maxTokenBytes(), false);
     }
   }
 
@@ -116,16 +118,16 @@ final class ClientConnection {
         "net-read-",
         () -> {
           if (entry.waitNanos() > 0) {
-            holds.forNanos(entry.waitNanos());
-            holds.await();
+            readPauses.pauseForNanos(entry.waitNanos());
+            readPauses.awaitResumed();
           }
           entry.refusal().ifPresentOrElse(this::refuse, this::readRequests);
         });
   }
 
   private void refuse(String why) {
-    tracker.failed(client(), Cause.CONNECTION_LIMIT, why);
-    shared.failedHandshakes().line(client(), why).ifPresent(LOG::info);
+    tracker.recordFailure(client(), Cause.CONNECTION_LIMIT, why);
+    shared.failedHandshakes().rateLimitedLogLine(client(), why).ifPresent(LOG::info);
     end();
   }
 
@@ -136,26 +138,26 @@ final class ClientConnection {
 
   private void run(Runnable body) {
     try {
-      runWithin(body);
+      runCatchingOutOfMemory(body);
     } finally {
       end();
       // The buffers are released only after handlers have finished with the request's bytes,
       // because another node's response may still refer to them.
-      holds.await();
-      leave();
+      readPauses.awaitResumed();
+      onThreadExit();
     }
   }
 
-  private void runWithin(Runnable body) {
+  private void runCatchingOutOfMemory(Runnable body) {
     try {
       body.run();
     } catch (OutOfMemoryError e) {
       // This can only be a lack of direct memory, because a full heap terminates the JVM.
-      broken(new NoMemoryException(e));
+      closeAfterIoError(new NoMemoryException(e));
     }
   }
 
-  private void leave() {
+  private void onThreadExit() {
     if (threads.decrementAndGet() == 0) {
       frames.close();
       writer.release();
@@ -167,7 +169,7 @@ final class ClientConnection {
   /** Reads no more requests, and ends the connection once all requests so far have responses. */
   void drain() {
     draining = true;
-    holds.endPauses();
+    readPauses.endPauses();
     responses.drain();
     endIfDrained();
   }
@@ -189,9 +191,9 @@ final class ClientConnection {
     }
     connection.close();
     memory.close();
-    holds.endPauses();
-    frames.wake();
-    tell(actions);
+    readPauses.endPauses();
+    frames.wakeIfWaitingForMemory();
+    runCallbacks(actions);
   }
 
   void end(String reason) {
@@ -199,10 +201,10 @@ final class ClientConnection {
       return;
     }
     if (authentication == null || !authentication.hasFailed()) {
-      if (authentication == null || isAuthenticated() || authentication.isUnjudged()) {
+      if (authentication == null || isAuthenticated() || authentication.wasClosedUnverified()) {
         logEnd(reason);
       } else {
-        loginFailed(reason);
+        reportFailedLogin(reason);
       }
     }
     end();
@@ -213,22 +215,22 @@ final class ClientConnection {
    * spare slot.
    */
   void endAsSurplus() {
-    tracker.failed(client(), Cause.CONNECTION_LIMIT, NODE_IS_FULL);
+    tracker.recordFailure(client(), Cause.CONNECTION_LIMIT, NODE_IS_FULL);
     end();
   }
 
-  private void credentialsRefused(String reason) {
-    tracker.failed(client(), Cause.AUTHENTICATION_FAILED, reason);
-    loginFailed(reason);
+  private void onCredentialsRefused(String reason) {
+    tracker.recordFailure(client(), Cause.AUTHENTICATION_FAILED, reason);
+    reportFailedLogin(reason);
   }
 
-  private void loginFailed(String reason) {
+  private void reportFailedLogin(String reason) {
     logEnd(reason);
     shared.admission().loginFailed(client(), reason);
   }
 
   private void logEnd(String reason) {
-    shared.failedHandshakes().lineForReason(client(), reason).ifPresent(LOG::info);
+    shared.failedHandshakes().rateLimitedLogLinePerReason(client(), reason).ifPresent(LOG::info);
   }
 
   /**
@@ -258,8 +260,8 @@ final class ClientConnection {
    * Returns the number of socket reads and writes so far. The idle check compares it with its
    * previous value.
    */
-  long movements() {
-    return frames.readsSeen() + writer.writesSeen();
+  long ioOperationCount() {
+    return frames.readCount() + writer.writeCount();
   }
 
   /** Returns the connection's client, with the principal as which it has authenticated so far. */
@@ -280,13 +282,13 @@ final class ClientConnection {
    * Returns whether the oldest pending request still has no response from its handler, so that the
    * client is waiting for this node.
    */
-  boolean isOwing() {
-    return responses.isOwing();
+  boolean isAwaitingHandler() {
+    return responses.isAwaitingHandler();
   }
 
   /** The request whose handler is running; null if none is. */
-  RequestDispatcher.@Nullable Incoming underWay() {
-    return underWay;
+  RequestDispatcher.@Nullable Incoming runningRequest() {
+    return runningRequest;
   }
 
   /**
@@ -294,19 +296,19 @@ final class ClientConnection {
    * of tiered storage, and otherwise -1. An unchanged number shows a client that blocks downloads
    * by not reading.
    */
-  long writesWhilePinning() {
-    return responses.writesWhilePinning();
+  long writeCountWhilePinningCache() {
+    return responses.writeCountWhilePinningCache();
   }
 
   /**
    * Returns the sequence number of the partly received request that holds a large buffer. Returns
    * -1 if there is none, or if it is itself waiting for memory.
    */
-  long frameInWant() {
-    return frames.frameInWant();
+  long incompleteLargeFrameNumber() {
+    return frames.incompleteLargeFrameNumber();
   }
 
-  private void tell(List<Runnable> actions) {
+  private void runCallbacks(List<Runnable> actions) {
     for (Runnable action : actions) {
       try {
         action.run();
@@ -325,35 +327,35 @@ final class ClientConnection {
     } catch (CloseException e) {
       end(e.reason());
     } catch (IOException e) {
-      broken(e);
+      closeAfterIoError(e);
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
-      defect(e);
+      closeAfterUnexpectedError(e);
     } finally {
-      burst.end();
+      burst.runDeferredActions();
     }
   }
 
   private void readUntilEnd() throws IOException, CloseException {
     if (connection instanceof TlsConnection tls) {
-      tls.settle();
+      tls.ensureHandshake();
       if (authentication == null) {
-        session = session.as(tls.principal());
+        session = session.withPrincipal(tls.principal());
       }
     } else if (connection instanceof NodeConnection node && authentication == null) {
-      session = session.as(node.principal());
+      session = session.withPrincipal(node.principal());
     }
     try {
-      while (!draining && !responses.isEnded() && frames.next()) {
-        awaitRelease();
+      while (!draining && !responses.isEnded() && frames.readNextFrame()) {
+        awaitReadingResumed();
         busy = true;
         // The draining thread sets draining before it reads busy, and this thread sets busy before
         // it reads draining: at least one of them sees the other.
         if (draining || responses.isEnded()) {
           break;
         }
-        carryOut();
-        if (burst.isOpen() && !frames.hasNext(ApiKeys.PRODUCE)) {
+        processRequest();
+        if (burst.hasDeferredActions() && !frames.hasBufferedRequestOf(ApiKeys.PRODUCE)) {
           endBurst();
         }
       }
@@ -362,7 +364,7 @@ final class ClientConnection {
       }
     } catch (MalformedRequestException e) {
       if (authentication == null || !authentication.hasFailed()) {
-        tracker.failed(client(), e.kind(), e.reason());
+        tracker.recordFailure(client(), e.kind(), e.reason());
       }
       // Requests before the malformed one get responses, as if they had come one at a time.
       finishResponses();
@@ -376,23 +378,23 @@ final class ClientConnection {
     if (burst.isReplicated()
         && frames.couldReadMoreAtOnce()
         && !(connection instanceof TlsConnection || connection instanceof NodeConnection)) {
-      beforeWaiting();
-      burst.letNextGather();
+      flushBeforeBlocking();
+      burst.pauseToAccumulateRequests();
     } else {
-      burst.end();
+      burst.runDeferredActions();
     }
   }
 
-  private void carryOut() throws IOException, MalformedRequestException, CloseException {
+  private void processRequest() throws IOException, MalformedRequestException, CloseException {
     long receivedNanos = shared.world().clock().nanoTime();
     ByteBuffer frame = frames.bytes().duplicate().limit(frames.frameEnd());
-    burst.received(frame.remaining());
+    burst.addRequestBytes(frame.remaining());
     if (authentication != null) {
-      if (authentication.takesBareToken()) {
+      if (authentication.expectsRawToken()) {
         respondToBareToken(authentication, frame);
         return;
       }
-      authentication.check(frame);
+      authentication.checkRequestAllowed(frame);
     }
     if (connection instanceof NodeConnection node && NodeConnection.isHandOver(frame)) {
       responses.flush();
@@ -401,7 +403,7 @@ final class ClientConnection {
       end();
       return;
     }
-    RequestDispatcher requests = serving.forRequest(frame, isAuthenticated());
+    RequestDispatcher requests = serving.awaitDispatcherFor(frame, isAuthenticated());
     if (requests == null) {
       LOG.debug("Closing the connection of {}, as this node does not serve yet", client());
       end();
@@ -409,33 +411,35 @@ final class ClientConnection {
     }
     RequestDispatcher.Incoming incoming;
     boolean handled;
-    try (HeavyRequests.Share share = shared.heavy().take(frame)) {
+    try (HeavyRequests.Share share = shared.heavy().reserveHeap(frame)) {
       incoming = read(requests, frame, receivedNanos, share);
-      incoming.call().enter(memory, share.waitedNanos());
+      incoming.call().startHeapAccounting(memory, share.waitedNanos());
       if (incoming.request() instanceof ApiVersionsRequestData about) {
-        ClientSoftware.of(about).ifPresent(software -> session = session.with(software));
-        session = session.named(incoming.call().clientId());
+        ClientSoftware.of(about).ifPresent(software -> session = session.withSoftware(software));
+        session = session.withBrowserFromClientId(incoming.call().clientId());
       }
-      track(incoming.call(), receivedNanos);
+      recordInClientTable(incoming.call(), receivedNanos);
       handled =
-          isServed(incoming)
-              && (isOfAuthentication(incoming) || isRefused(incoming) || handle(incoming));
+          checkSpareSlotAllows(incoming)
+              && (handleIfSaslRequest(incoming)
+                  || rejectIfNotAdmitted(incoming)
+                  || handle(incoming));
     }
-    boolean inUse = handled && holds.areBytesInUse();
+    boolean inUse = handled && readPauses.areBytesInUse();
     try {
       if (!handled) {
         finishResponses();
         end();
       } else if (!inUse) {
-        frames.handled();
+        frames.releaseCurrentFrame();
       }
     } finally {
-      responses.handled(incoming.call());
+      responses.writeOrEnqueue(incoming.call());
     }
     if (inUse) {
-      beforeWaiting();
-      holds.awaitBytes();
-      frames.handled();
+      flushBeforeBlocking();
+      readPauses.awaitRequestBytesReleased();
+      frames.releaseCurrentFrame();
     }
   }
 
@@ -443,18 +447,19 @@ final class ClientConnection {
       RequestDispatcher requests, ByteBuffer frame, long receivedNanos, HeavyRequests.Share share)
       throws MalformedRequestException {
     try {
-      return requests.read(frame, session, receivedNanos, share.maxHeapBytes());
+      return requests.parseRequest(frame, session, receivedNanos, share.maxHeapBytes());
     } catch (MalformedRequestException e) {
-      share.unparsed().run();
+      share.onParseFailure().run();
       throw e;
     }
   }
 
-  private void track(PendingCall call, long receivedNanos) {
+  private void recordInClientTable(PendingCall call, long receivedNanos) {
     if (isAuthenticated()) {
-      call.trackIn(tracker.received(client(), call.clientId(), call.api(), receivedNanos));
+      call.setTrackedClient(
+          tracker.recordRequest(client(), call.clientId(), call.api(), receivedNanos));
     } else {
-      tracker.receivedEarly(call.clientId());
+      tracker.recordUnauthenticatedRequest(call.clientId());
     }
   }
 
@@ -462,11 +467,11 @@ final class ClientConnection {
    * Handles the request and returns true if it is a SASL request. Returns false for any other
    * request.
    */
-  private boolean isOfAuthentication(RequestDispatcher.Incoming incoming) {
-    if (authentication == null || !authentication.handles(incoming)) {
+  private boolean handleIfSaslRequest(RequestDispatcher.Incoming incoming) {
+    if (authentication == null || !authentication.handleIfSaslRequest(incoming)) {
       return false;
     }
-    adopt(authentication);
+    applyAuthenticationState(authentication);
     return true;
   }
 
@@ -474,10 +479,10 @@ final class ClientConnection {
    * Updates the session's principal and the limits for the next frames after a step of the SASL
    * exchange.
    */
-  private void adopt(Authentication changed) {
-    changed.principal().ifPresent(principal -> session = session.as(principal));
-    frames.expect(
-        changed.takesBareToken(),
+  private void applyAuthenticationState(Authentication changed) {
+    changed.principal().ifPresent(principal -> session = session.withPrincipal(principal));
+    frames.setFrameLimits(
+        changed.expectsRawToken(),
         isAuthenticated() ? shared.limits().maxRequestBytes() : changed.maxTokenBytes(),
         isAuthenticated());
   }
@@ -486,9 +491,9 @@ final class ClientConnection {
       throws IOException, CloseException {
     byte[] token = new byte[frame.remaining()];
     frame.get(token);
-    byte[] response = open.respondBare(token);
-    frames.handled();
-    adopt(open);
+    byte[] response = open.evaluateRawToken(token);
+    frames.releaseCurrentFrame();
+    applyAuthenticationState(open);
     responses.flush();
     responses.awaitEmpty();
     connection.write(
@@ -502,18 +507,18 @@ final class ClientConnection {
    * If reading from the connection is paused, flushes the finished responses and blocks until the
    * pause ends.
    */
-  private void awaitRelease() throws IOException {
-    if (holds.isHeld()) {
-      beforeWaiting();
-      holds.await();
+  private void awaitReadingResumed() throws IOException {
+    if (readPauses.isPaused()) {
+      flushBeforeBlocking();
+      readPauses.awaitResumed();
     }
   }
 
-  private boolean isServed(RequestDispatcher.Incoming incoming) {
-    if (!spare || shared.places().serves(this, incoming.request())) {
+  private boolean checkSpareSlotAllows(RequestDispatcher.Incoming incoming) {
+    if (!spare || shared.slots().allowsRequestInSpareSlot(this, incoming.request())) {
       return true;
     }
-    tracker.failed(client(), Cause.CONNECTION_LIMIT, NODE_IS_FULL);
+    tracker.recordFailure(client(), Cause.CONNECTION_LIMIT, NODE_IS_FULL);
     return false;
   }
 
@@ -521,13 +526,13 @@ final class ClientConnection {
    * Runs the admission check. If the client may not send this request at all, responds with an
    * error and returns true.
    */
-  private boolean isRefused(RequestDispatcher.Incoming incoming) {
+  private boolean rejectIfNotAdmitted(RequestDispatcher.Incoming incoming) {
     PendingCall call = incoming.call();
     Errors error = shared.admission().admit(client(), call.clientId(), call.api(), call.activity());
     if (error == Errors.NONE) {
       return false;
     }
-    shared.counters().refused(call.api());
+    shared.counters().countRefusal(call.api());
     ByteBuffer request = frames.bytes().duplicate().limit(frames.frameEnd());
     ErrorResponses.of(request, error)
         .ifPresentOrElse(call::respond, () -> call.close(error.message()));
@@ -535,10 +540,10 @@ final class ClientConnection {
   }
 
   private boolean handle(RequestDispatcher.Incoming incoming) throws MalformedRequestException {
-    underWay = incoming;
+    runningRequest = incoming;
     try {
       incoming.handle();
-      incoming.call().handled();
+      incoming.call().onHandlerReturned();
       return true;
     } catch (OutOfMemoryError e) {
       String reason = new NoMemoryException(e).getMessage();
@@ -547,22 +552,22 @@ final class ClientConnection {
       Defects.rethrowIfFatal(e);
       LOG.error("A defect in the handler of {}: its connection is closed.", incoming.call(), e);
     } finally {
-      underWay = null;
+      runningRequest = null;
     }
     return false;
   }
 
   /** Stops reading, then waits until all responses are sent. */
   private void finishResponses() throws IOException {
-    burst.end();
+    burst.runDeferredActions();
     responses.flush();
-    holds.await();
+    readPauses.awaitResumed();
     frames.close();
     responses.awaitEmpty();
   }
 
-  private void beforeWaiting() throws IOException {
-    burst.end();
+  private void flushBeforeBlocking() throws IOException {
+    burst.runDeferredActions();
     responses.flush();
     busy = false;
     endIfDrained();
@@ -580,19 +585,19 @@ final class ClientConnection {
     } catch (CloseException e) {
       end(e.reason());
     } catch (IOException e) {
-      broken(e);
+      closeAfterIoError(e);
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
-      defect(e);
+      closeAfterUnexpectedError(e);
     }
   }
 
-  private void defect(Throwable e) {
+  private void closeAfterUnexpectedError(Throwable e) {
     LOG.error("A defect in serving {}: the connection is closed.", client(), e);
     end();
   }
 
-  private void broken(IOException e) {
+  private void closeAfterIoError(IOException e) {
     if (responses.isEnded()) {
       return;
     }
@@ -600,8 +605,8 @@ final class ClientConnection {
       case TlsException why -> {
         String reason = String.valueOf(why.getMessage());
         Cause cause = why.isPlaintext() ? Cause.PLAINTEXT_ON_TLS_LISTENER : Cause.TLS_FAILED;
-        tracker.failed(client(), cause, reason);
-        shared.failedHandshakes().line(client(), reason).ifPresent(LOG::info);
+        tracker.recordFailure(client(), cause, reason);
+        shared.failedHandshakes().rateLimitedLogLine(client(), reason).ifPresent(LOG::info);
       }
       case NoMemoryException lack ->
           LOG.warn(
@@ -627,32 +632,32 @@ final class ClientConnection {
     }
 
     @Override
-    public void guestComes() {
+    public void registerHandlerThread() {
       threads.incrementAndGet();
     }
 
     @Override
-    public void guestWrites(PendingCall call) {
+    public void writeOnHandlerThread(PendingCall call) {
       try {
-        runWithin(() -> write(() -> responses.writeAsGuest(call)));
+        runCatchingOutOfMemory(() -> write(() -> responses.writeOnHandlerThread(call)));
       } finally {
-        leave();
+        onThreadExit();
       }
     }
 
     @Override
-    public void full() {
-      burst.end();
+    public void onQueueFull() {
+      burst.runDeferredActions();
     }
 
     @Override
-    public void drained() {
+    public void onQueueDrained() {
       endIfDrained();
     }
 
     @Override
-    public void tell(List<Runnable> actions) {
-      ClientConnection.this.tell(actions);
+    public void runCallbacks(List<Runnable> actions) {
+      ClientConnection.this.runCallbacks(actions);
     }
   }
 }

@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Accepts client connections and serves their requests, each connection on its own threads. A
- * starting node creates it with {@link #early} to serve a few APIs, and calls {@link #open} when it
- * can serve all.
+ * starting node creates it with {@link #startWithEarlyHandlers} to serve a few APIs, and calls
+ * {@link #open} when it can serve all.
  */
 public final class ClientServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
@@ -74,12 +74,14 @@ public final class ClientServer implements Closeable {
   /** The recent number of closed connections, by listener name. Guarded by the monitor. */
   private final Map<String, RecentValues> ends = new HashMap<>();
 
-  /** The requests whose handlers were running at the last call of {@link #endStuck}. */
+  /**
+   * The requests whose handlers were running at the last call of {@link #closeStuckConnections}.
+   */
   private Map<ClientConnection, PendingCall> underWay = Map.of();
 
   private volatile Consumer<Client> onGone = client -> {};
-  private final ConnectionSlots places;
-  private final ConnectionThrottle arrivals;
+  private final ConnectionSlots slots;
+  private final ConnectionThrottle throttle;
   private long connectionsMade;
   private boolean closed;
 
@@ -87,13 +89,15 @@ public final class ClientServer implements Closeable {
       World world,
       ConnectionLimits limits,
       BoundListeners listeners,
-      ConnectionSlots places,
+      ConnectionSlots slots,
       Admission admission,
       EarlyHandlers early) {
     this.world = world;
     this.listeners = listeners;
-    this.places = places;
-    arrivals = new ConnectionThrottle(world, places.ofNodes(), listeners.ofControllers());
+    this.slots = slots;
+    throttle =
+        new ConnectionThrottle(
+            world, slots.interNodeListener(), listeners.controllerListenerNames());
     pool = new SlabPool(world.threads().processors());
     monitor = world.threads().newMonitor();
     shared =
@@ -110,11 +114,11 @@ public final class ClientServer implements Closeable {
             new LongTokenChecks(world),
             new FailedAuthenticationDelay(world),
             new FailedHandshakes(world.clock()),
-            places,
+            slots,
             admission,
             new RequestCounters(world),
             new ClientTable(world.clock(), NetworkDeclarations.CLIENTS.bytes()),
-            this::gone);
+            this::onConnectionEnded);
     ListenerApis.Early first =
         new ListenerApis.Early(
             new RequestDispatcher(early.always()),
@@ -125,9 +129,10 @@ public final class ClientServer implements Closeable {
   /**
    * Binds the ports and starts a server that serves all given APIs at once, without admission
    * checks.
+   *
    * @param handlers one for each API, the same at all listeners
    * @throws BindException if an address is in use or does not belong to this machine; the message
-   * names it
+   *     names it
    */
   public static ClientServer start(
       World world,
@@ -146,35 +151,38 @@ public final class ClientServer implements Closeable {
             Admission.UNLIMITED,
             EarlyHandlers.always(List.of()));
     server.open(name -> handlers, client -> {});
-    server.begin();
+    server.startThreads();
     return server;
   }
 
   /**
    * Starts a server for a node that is still starting up. It serves only the APIs of the given
    * handlers. Other requests wait for {@link #open}, for a limited time.
+   *
    * @param listeners the bound ports; closed with the server
    * @param ofNodes the name of the listener for other nodes
    * @param admission checks each request before its handler runs
    */
-  public static ClientServer early(
+  public static ClientServer startWithEarlyHandlers(
       World world,
       ConnectionLimits limits,
       BoundListeners listeners,
       String ofNodes,
       Admission admission,
       EarlyHandlers handlers) {
-    Optional<String> alone = Optional.of(ofNodes).filter(_ -> listeners.usual().size() > 1);
+    Optional<String> alone =
+        Optional.of(ofNodes).filter(_ -> listeners.nonControllerListeners().size() > 1);
     ConnectionSlots places =
         new ConnectionSlots(world, limits.maxConnections(), ConnectionSlots.SPARE, alone);
     ClientServer server = new ClientServer(world, limits, listeners, places, admission, handlers);
-    server.begin();
+    server.startThreads();
     return server;
   }
 
   /**
    * Installs the handlers of all APIs once the node has started, and lets the requests that waited
    * for them proceed.
+   *
    * @param handlers supplies the handlers of a listener, by its name
    * @param gone called after each connection has ended; must not block
    */
@@ -192,16 +200,16 @@ public final class ClientServer implements Closeable {
   public void wrapHandlers(String listenerName, UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
     serving.entrySet().stream()
         .filter(each -> each.getKey().name().equals(listenerName))
-        .forEach(each -> each.getValue().wrap(wrapper));
+        .forEach(each -> each.getValue().wrapHandlers(wrapper));
   }
 
-  private void begin() {
+  private void startThreads() {
     serving.forEach((bound, each) ->
         threads.add(
             world
                 .threads()
                 .startVirtual("net-accept-" + bound.name(), () -> acceptConnections(bound, each))));
-    threads.add(world.threads().startVirtual("net-sweep", this::sweep));
+    threads.add(world.threads().startVirtual("net-sweep", this::runTimeoutChecks));
   }
 
   /** The bound addresses with their real ports, in the order of the bindings. */
@@ -211,28 +219,28 @@ public final class ClientServer implements Closeable {
 
   /** Changes the limit of connections. Existing connections stay. */
   public void limitConnections(int most) {
-    places.limit(most);
+    slots.setMaxConnections(most);
   }
 
   /** Changes how fast clients may open connections, and how many a listener or a host may have. */
-  public void limitArrivals(ConnectionRateLimits limits) {
-    arrivals.limit(limits);
+  public void setConnectionRateLimits(ConnectionRateLimits limits) {
+    throttle.setLimits(limits);
   }
 
   /**
    * Returns the token buckets that limit the rate of new connections, by listener name. The bucket
    * for all listeners together has the empty name.
    */
-  public Map<String, TokenBucket> arrivalsOfListeners() {
-    return arrivals.ofListeners();
+  public Map<String, TokenBucket> connectionRateBucketsByListener() {
+    return throttle.bucketsByListener();
   }
 
   /**
    * Returns the token buckets that limit the rate of new connections, by IP address, for the hosts
    * that have such a limit.
    */
-  public Map<String, TokenBucket> arrivalsOfHosts() {
-    return arrivals.ofHosts();
+  public Map<String, TokenBucket> connectionRateBucketsByHost() {
+    return throttle.bucketsByHost();
   }
 
   public int connectionCount() {
@@ -242,13 +250,13 @@ public final class ClientServer implements Closeable {
   /** The number of open connections of each listener, by its name. */
   public Map<String, Integer> connectionsByListener() {
     Map<String, Integer> counts = new TreeMap<>();
-    listeners.usual().forEach(each -> counts.put(each.name(), 0));
+    listeners.nonControllerListeners().forEach(each -> counts.put(each.name(), 0));
     open().forEach(each -> counts.merge(each.client().listenerName(), 1, Integer::sum));
     return counts;
   }
 
   /** Returns the table of this node's clients of the last hour, with their activity. */
-  public ClientTable table() {
+  public ClientTable clientTable() {
     return shared.clients();
   }
 
@@ -260,7 +268,7 @@ public final class ClientServer implements Closeable {
    * Returns how many connections of the listener are closed per second, averaged over the last ten
    * seconds.
    */
-  public double endsPerSecond(String listenerName) {
+  public double closedConnectionsPerSecond(String listenerName) {
     monitor.lock();
     try {
       RecentValues recent = ends.get(listenerName);
@@ -297,7 +305,7 @@ public final class ClientServer implements Closeable {
         Connection connection = bound.listener().accept();
         status.succeeded(bound.name());
         failing = false;
-        arrivals.awaitTurn(bound.name());
+        throttle.awaitTurn(bound.name());
         admit(bound.name(), serving, connection);
       } catch (ClosedChannelException e) {
         return;
@@ -324,13 +332,13 @@ public final class ClientServer implements Closeable {
     try {
       added = add(listenerName, serving, connection);
       if (added != null) {
-        added.start(arrivals.enter(listenerName, added.client().host()));
-        places.surplus().forEach(ClientConnection::endAsSurplus);
+        added.start(throttle.registerConnection(listenerName, added.client().host()));
+        slots.surplusConnections().forEach(ClientConnection::endAsSurplus);
       }
     } catch (RuntimeException e) {
       LOG.error("A defect: a connection to the listener {} cannot be served.", listenerName, e);
       if (added != null) {
-        gone(added);
+        onConnectionEnded(added);
         added = null;
       }
     } finally {
@@ -354,7 +362,7 @@ public final class ClientServer implements Closeable {
               connection.localAddress(),
               connection.remoteAddress());
       ClientConnection added = new ClientConnection(shared, serving, client, connection);
-      if (!places.take(added)) {
+      if (!slots.tryAcquireSlot(added)) {
         return null;
       }
       long maxIdleNanos = saturatedNanos(shared.limits().maxIdleMs());
@@ -365,13 +373,13 @@ public final class ClientServer implements Closeable {
     }
   }
 
-  private void gone(ClientConnection connection) {
+  private void onConnectionEnded(ClientConnection connection) {
     ConnectionTimeouts watch;
     monitor.lock();
     try {
       watch = connections.remove(connection);
       if (watch != null) {
-        places.leave(connection);
+        slots.releaseSlot(connection);
         long now = world.clock().nanoTime();
         ends.computeIfAbsent(connection.client().listenerName(), _ -> new RecentValues(now))
             .add(now, 1);
@@ -383,21 +391,21 @@ public final class ClientServer implements Closeable {
       monitor.unlock();
     }
     if (watch != null) {
-      arrivals.leave(connection.client().listenerName(), connection.client().host());
+      throttle.unregisterConnection(connection.client().listenerName(), connection.client().host());
       onGone.accept(connection.client());
     }
   }
 
   // --- idle connections
 
-  private void sweep() {
+  private void runTimeoutChecks() {
     long idleNanos = saturatedNanos(shared.limits().maxIdleMs());
     long periodNanos = Math.clamp(idleNanos / 4, MILLISECOND_NANOS, MAX_SWEEP_NANOS);
     while (awaitNextSweep(world.clock().nanoTime() + periodNanos)) {
-      boolean memoryScarce = shared.memory().isScarce();
-      boolean placesScarce = shared.memory().isScarceForUnauthenticated();
-      for (ConnectionTimeouts watch : watches()) {
-        watch.look(world.clock().nanoTime(), memoryScarce, placesScarce);
+      boolean memoryScarce = shared.memory().hasWaitingRequests();
+      boolean placesScarce = shared.memory().hasWaitingUnauthenticatedRequests();
+      for (ConnectionTimeouts watch : connectionTimeouts()) {
+        watch.closeIfTimedOut(world.clock().nanoTime(), memoryScarce, placesScarce);
       }
     }
   }
@@ -415,7 +423,7 @@ public final class ClientServer implements Closeable {
     }
   }
 
-  private List<ConnectionTimeouts> watches() {
+  private List<ConnectionTimeouts> connectionTimeouts() {
     return monitor.locked(() -> List.copyOf(connections.values()));
   }
 
@@ -429,13 +437,14 @@ public final class ClientServer implements Closeable {
    * Closes each connection whose handler is still running the same request as at the previous call,
    * so that its client can try another node. The handler itself continues. Only one thread at a
    * time may call this; it never waits.
+   *
    * @param which selects the requests to check; must not change them
    * @param reason the reason for the log
    */
-  public void endStuck(Predicate<ApiMessage> which, String reason) {
+  public void closeStuckConnections(Predicate<ApiMessage> which, String reason) {
     Map<ClientConnection, PendingCall> now = new HashMap<>();
     for (ClientConnection connection : open()) {
-      RequestDispatcher.Incoming incoming = connection.underWay();
+      RequestDispatcher.Incoming incoming = connection.runningRequest();
       if (incoming != null && which.test(incoming.request())) {
         now.put(connection, incoming.call());
         if (incoming.call().equals(underWay.get(connection))) {
@@ -447,10 +456,10 @@ public final class ClientServer implements Closeable {
   }
 
   /**
-   * Clears the running requests that {@link #endStuck} recorded, so that its next call closes no
-   * connection.
+   * Clears the running requests that {@link #closeStuckConnections} recorded, so that its next call
+   * closes no connection.
    */
-  public void forgetStuck() {
+  public void resetStuckDetection() {
     underWay = Map.of();
   }
 
@@ -464,12 +473,12 @@ public final class ClientServer implements Closeable {
   public void close() {
     listeners.close();
     serving.values().forEach(ListenerApis::close);
-    arrivals.close();
+    throttle.close();
     if (setClosed()) {
       open().forEach(ClientConnection::drain);
-      awaitGone(world.clock().nanoTime() + DRAIN_NANOS);
+      awaitConnectionsEnded(world.clock().nanoTime() + DRAIN_NANOS);
       open().forEach(ClientConnection::end);
-      awaitAllGone();
+      awaitAllConnectionsEnded();
       threads.forEach(WorldThread::join);
       pool.close();
     }
@@ -491,7 +500,7 @@ public final class ClientServer implements Closeable {
     return monitor.locked(() -> List.copyOf(connections.keySet()));
   }
 
-  private void awaitGone(long deadlineNanos) {
+  private void awaitConnectionsEnded(long deadlineNanos) {
     monitor.lock();
     try {
       boolean waiting = true;
@@ -503,7 +512,7 @@ public final class ClientServer implements Closeable {
     }
   }
 
-  private void awaitAllGone() {
+  private void awaitAllConnectionsEnded() {
     monitor.lock();
     try {
       while (!connections.isEmpty()) {

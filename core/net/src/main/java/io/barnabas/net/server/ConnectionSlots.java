@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * administrator connect to a full node, for example to raise the limit. A connection in a spare
  * slot may not produce or consume. As in Kafka, the listener for other nodes is exempt from that
  * restriction, if clients have a listener of their own.
+ *
  * <p>One user gets at most half of the last tenth of the heap for connections. While only that
  * tenth is left, a new connection starts in a spare slot, until a request shows its user.
  * Thread-safe.
@@ -40,7 +41,7 @@ final class ConnectionSlots {
    * The APIs that applications need to produce and consume. Connections beyond the connection limit
    * may not use them.
    */
-  private static final Set<ApiKeys> OF_PROGRAMS =
+  private static final Set<ApiKeys> APPLICATION_APIS =
       EnumSet.of(
           ApiKeys.PRODUCE,
           ApiKeys.INIT_PRODUCER_ID,
@@ -52,9 +53,9 @@ final class ConnectionSlots {
 
   private final Monitor monitor;
   private final HeapAllowance heap;
-  private final int mostSpare;
-  private final Optional<String> ofNodes;
-  private int most;
+  private final int maxSpareSlots;
+  private final Optional<String> interNodeListener;
+  private int maxConnections;
   private int taken;
   private boolean full;
 
@@ -70,27 +71,29 @@ final class ConnectionSlots {
 
   /**
    * Creates the slots, all of them free.
-   * @param most the connection limit, without the spare slots
-   * @param ofNodes the listener that only other nodes use, if there is one
+   *
+   * @param maxConnections the connection limit, without the spare slots
+   * @param interNodeListener the listener that only other nodes use, if there is one
    */
-  ConnectionSlots(World world, int most, int mostSpare, Optional<String> ofNodes) {
+  ConnectionSlots(
+      World world, int maxConnections, int maxSpareSlots, Optional<String> interNodeListener) {
     monitor = world.threads().newMonitor();
     heap = world.heap().of(NetworkDeclarations.CONNECTIONS);
-    this.most = most;
-    this.mostSpare = mostSpare;
-    this.ofNodes = ofNodes;
+    this.maxConnections = maxConnections;
+    this.maxSpareSlots = maxSpareSlots;
+    this.interNodeListener = interNodeListener;
   }
 
   /** The listener that only other nodes use, if there is one. */
-  Optional<String> ofNodes() {
-    return ofNodes;
+  Optional<String> interNodeListener() {
+    return interNodeListener;
   }
 
   /** Changes the connection limit. Existing connections stay open, even if they exceed it. */
-  void limit(int connections) {
+  void setMaxConnections(int connections) {
     monitor.lock();
     try {
-      most = connections;
+      maxConnections = connections;
       full = false;
     } finally {
       monitor.unlock();
@@ -101,24 +104,24 @@ final class ConnectionSlots {
    * Assigns a slot to a new connection, or a spare slot if the limit is reached. Returns false if
    * the connection must be closed.
    */
-  boolean take(ClientConnection connection) {
+  boolean tryAcquireSlot(ClientConnection connection) {
     monitor.lock();
     try {
-      if (takeOrdinary(connection, mostSpare == 0)) {
+      if (tryAcquireOrdinarySlot(connection, maxSpareSlots == 0)) {
         return true;
       }
-      if (taken >= most || spare.size() >= mostSpare) {
-        refused();
+      if (taken >= maxConnections || spare.size() >= maxSpareSlots) {
+        recordLimitReached();
       }
       connection.setSpare(true);
-      return mostSpare > 0 && spare.add(connection);
+      return maxSpareSlots > 0 && spare.add(connection);
     } finally {
       monitor.unlock();
     }
   }
 
-  private void refused() {
-    if (taken < most) {
+  private void recordLimitReached() {
+    if (taken < maxConnections) {
       heap.recordRefusal();
     }
     if (!full) {
@@ -131,14 +134,14 @@ final class ConnectionSlots {
     full = true;
   }
 
-  private boolean takeOrdinary(ClientConnection connection, boolean isUserKnown) {
+  private boolean tryAcquireOrdinarySlot(ClientConnection connection, boolean isUserKnown) {
     long bytes = connection.heapBytes();
     long scarceBytes = heap.limitBytes() / SCARCE_PARTS;
-    if (taken >= most || bytes > heap.freeBytes()) {
+    if (taken >= maxConnections || bytes > heap.freeBytes()) {
       return false;
     }
     if (heap.freeBytes() - bytes < scarceBytes) {
-      String user = connection.client().user();
+      String user = connection.client().heapLimitKey();
       if (!isUserKnown || scarceBytesByUser.getOrDefault(user, 0L) + bytes > scarceBytes / 2) {
         return false;
       }
@@ -154,30 +157,30 @@ final class ConnectionSlots {
    * Returns the least recently used connections that exceed the number of spare slots. The caller
    * must close them.
    */
-  List<ClientConnection> surplus() {
+  List<ClientConnection> surplusConnections() {
     return monitor.locked(
-        () -> spare.stream().limit(Math.max(0, spare.size() - mostSpare)).toList());
+        () -> spare.stream().limit(Math.max(0, spare.size() - maxSpareSlots)).toList());
   }
 
   /**
    * Returns whether a connection in a spare slot beyond the connection limit may send this request.
    * Moves the connection to an ordinary slot if one is free.
    */
-  boolean serves(ClientConnection connection, ApiMessage request) {
+  boolean allowsRequestInSpareSlot(ClientConnection connection, ApiMessage request) {
     monitor.lock();
     try {
       boolean known = spare.remove(connection);
-      if (known && takeOrdinary(connection, connection.isAuthenticated())) {
+      if (known && tryAcquireOrdinarySlot(connection, connection.isAuthenticated())) {
         connection.setSpare(false);
         return true;
       }
       boolean isServed =
           known
               && spare.add(connection)
-              && (ofNodes.filter(connection.client().listenerName()::equals).isPresent()
-                  || !isOfProgram(request));
+              && (interNodeListener.filter(connection.client().listenerName()::equals).isPresent()
+                  || !isApplicationRequest(request));
       if (!isServed) {
-        refused();
+        recordLimitReached();
       }
       return isServed;
     } finally {
@@ -185,13 +188,13 @@ final class ConnectionSlots {
     }
   }
 
-  private static boolean isOfProgram(ApiMessage request) {
+  private static boolean isApplicationRequest(ApiMessage request) {
     return request instanceof FetchRequestData fetch
         ? !FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch))
-        : OF_PROGRAMS.contains(ApiKeys.forId(request.apiKey()));
+        : APPLICATION_APIS.contains(ApiKeys.forId(request.apiKey()));
   }
 
-  void leave(ClientConnection connection) {
+  void releaseSlot(ClientConnection connection) {
     monitor.lock();
     try {
       if (!spare.remove(connection)) {

@@ -57,9 +57,10 @@ final class ConnectionThrottle {
 
   /**
    * Creates a throttle that has no limits until they are set.
+   *
    * @param ofNodes the listener that only other nodes use, if there is one
    * @param ofControllers the listeners that accept the quorum's connections. Only their own rates
-   * apply there, so that a broker's clients cannot keep voters out
+   *     apply there, so that a broker's clients cannot keep voters out
    */
   ConnectionThrottle(World world, Optional<String> ofNodes, Set<String> ofControllers) {
     this.ofControllers = ofControllers;
@@ -70,7 +71,7 @@ final class ConnectionThrottle {
     hosts = new TokenBuckets<>(world.clock(), MAX_HOSTS, _ -> TERMS, _ -> ALL);
   }
 
-  void limit(ConnectionRateLimits newLimits) {
+  void setLimits(ConnectionRateLimits newLimits) {
     monitor.update(() -> limits = newLimits);
   }
 
@@ -86,7 +87,7 @@ final class ConnectionThrottle {
   void awaitTurn(String listener) {
     monitor.lock();
     try {
-      long pauseNanos = Math.min(MAX_PAUSE_NANOS, takeTurn(listener));
+      long pauseNanos = Math.min(MAX_PAUSE_NANOS, chargeListenerRate(listener));
       long until = world.clock().nanoTime() + pauseNanos;
       boolean pausing = pauseNanos > 0;
       if (pausing) {
@@ -107,40 +108,43 @@ final class ConnectionThrottle {
     }
   }
 
-  private long takeTurn(String listener) {
+  private long chargeListenerRate(String listener) {
     long now = world.clock().nanoTime();
-    long owed = listeners.bucketOf(listener).take(now, 1, limits.of(listener).perSecond());
+    long owed =
+        listeners.bucketOf(listener).take(now, 1, limits.limitsOfListener(listener).perSecond());
     return ofNodes.filter(listener::equals).isPresent() || ofControllers.contains(listener)
         ? owed
         : Math.max(owed, listeners.bucketOf(ALL).take(now, 1, limits.perSecond()));
   }
 
   private boolean isFull(String listener) {
-    return countOfListener.getOrDefault(listener, 0) >= limits.of(listener).most();
+    return countOfListener.getOrDefault(listener, 0)
+        >= limits.limitsOfListener(listener).maxConnections();
   }
 
   /**
-   * Counts a new connection until {@link #leave}, and decides by its host's limits whether it is
-   * served at once, delayed or rejected.
+   * Counts a new connection until {@link #unregisterConnection}, and decides by its host's limits
+   * whether it is served at once, delayed or rejected.
+   *
    * @param host the client's numeric IP address
    */
-  Entry enter(String listener, String host) {
+  Entry registerConnection(String listener, String host) {
     monitor.lock();
     try {
       Origin origin = new Origin(host, ofControllers.contains(listener));
       int before = countOfHost.getOrDefault(origin, 0);
       countOfListener.merge(listener, 1, Integer::sum);
       countOfHost.put(origin, before + 1);
-      if (before >= limits.ofHosts().most(host)) {
+      if (before >= limits.ofHosts().maxConnections(host)) {
         return Entry.TOO_MANY;
       }
-      return origin.atController() ? Entry.AT_ONCE : entry(host);
+      return origin.atController() ? Entry.AT_ONCE : chargeHostRate(host);
     } finally {
       monitor.unlock();
     }
   }
 
-  private Entry entry(String host) {
+  private Entry chargeHostRate(String host) {
     int perSecond = limits.ofHosts().perSecond(host);
     if (perSecond == Integer.MAX_VALUE) {
       return Entry.AT_ONCE;
@@ -159,7 +163,7 @@ final class ConnectionThrottle {
     return new Entry(waitNanos, Optional.empty());
   }
 
-  void leave(String listener, String host) {
+  void unregisterConnection(String listener, String host) {
     monitor.lock();
     try {
       countOfListener.merge(listener, -1, Integer::sum);
@@ -176,7 +180,7 @@ final class ConnectionThrottle {
    * Returns the token buckets that limit the rate of new connections, by listener name. The bucket
    * for all listeners together has the empty name.
    */
-  Map<String, TokenBucket> ofListeners() {
+  Map<String, TokenBucket> bucketsByListener() {
     return listeners.recentlyUsedBuckets();
   }
 
@@ -184,7 +188,7 @@ final class ConnectionThrottle {
    * Returns the token buckets that limit the rate of new connections, by IP address, for the hosts
    * that have such a limit.
    */
-  Map<String, TokenBucket> ofHosts() {
+  Map<String, TokenBucket> bucketsByHost() {
     return hosts.recentlyUsedBuckets();
   }
 

@@ -23,9 +23,9 @@ final class ConnectionTimeouts {
   private final ClientConnection connection;
   private final long maxIdleNanos;
   private final long beganNanos;
-  private long movements;
+  private long ioOperationCount;
   private long movedNanos;
-  private long frameInWant = -1;
+  private long incompleteFrameNumber = -1;
   private long frameNanos;
   private long writesWhilePinning = -1;
   private long pinningNanos;
@@ -39,34 +39,35 @@ final class ConnectionTimeouts {
 
   /**
    * Closes the connection if it has exceeded one of its time limits.
+   *
    * @param memoryScarce whether any request is waiting for memory
    * @param placesScarce whether any unauthenticated client is waiting for a permit of an {@link
-   * UnauthenticatedShare}
+   *     UnauthenticatedShare}
    */
-  void look(long nowNanos, boolean memoryScarce, boolean placesScarce) {
+  void closeIfTimedOut(long nowNanos, boolean memoryScarce, boolean placesScarce) {
     if (!connection.isAuthenticated() && nowNanos - beganNanos >= AUTHENTICATION_NANOS) {
       connection.end("it has not authenticated in time");
     }
-    long movementsNow = connection.movements();
-    if (movementsNow != movements || connection.isOwing()) {
-      movements = movementsNow;
+    long movementsNow = connection.ioOperationCount();
+    if (movementsNow != ioOperationCount || connection.isAwaitingHandler()) {
+      ioOperationCount = movementsNow;
       movedNanos = nowNanos;
     } else if (nowNanos - movedNanos >= maxIdleNanos) {
       connection.endIdle();
     }
-    long writesNow = connection.writesWhilePinning();
+    long writesNow = connection.writeCountWhilePinningCache();
     if (writesNow != writesWhilePinning) {
       writesWhilePinning = writesNow;
       pinningNanos = nowNanos;
     } else if (writesNow >= 0 && nowNanos - pinningNanos >= PINNING_NANOS) {
       connection.end("it does not read a response that occupies the cache of tiered storage");
     }
-    long frameNow = connection.frameInWant();
+    long frameNow = connection.incompleteLargeFrameNumber();
     boolean isInTheWay = memoryScarce || (placesScarce && !connection.isAuthenticated());
-    if (frameNow != frameInWant || !isInTheWay) {
-      frameInWant = frameNow;
+    if (frameNow != incompleteFrameNumber || !isInTheWay) {
+      incompleteFrameNumber = frameNow;
       frameNanos = nowNanos;
-    } else if (frameNow >= 0 && nowNanos - frameNanos >= patienceNanos()) {
+    } else if (frameNow >= 0 && nowNanos - frameNanos >= incompleteRequestTimeoutNanos()) {
       connection.end(
           "one of its requests has been incomplete for long, and others need the memory");
     }
@@ -77,7 +78,7 @@ final class ConnectionTimeouts {
    * unauthenticated client gets no time, because real credentials are short and a large request is
    * suspect.
    */
-  private long patienceNanos() {
+  private long incompleteRequestTimeoutNanos() {
     return connection.isAuthenticated() ? SCARCE_FRAME_NANOS : 0;
   }
 }

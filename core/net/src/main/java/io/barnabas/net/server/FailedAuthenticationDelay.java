@@ -16,19 +16,19 @@ final class FailedAuthenticationDelay {
    * The minimum delay before a client is told that its authentication failed. This is Kafka's
    * default.
    */
-  private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * The maximum delay before a client is told that its authentication failed. The client must get
    * the error before it times out, and a shutdown waits for the delay.
    */
-  private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * The spacing between the responses to failed authentications across the whole node, unless that
    * would exceed the maximum delay.
    */
-  private static final long BETWEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+  private static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private final World world;
   private final AtomicLong lastDueNanos;
@@ -46,13 +46,14 @@ final class FailedAuthenticationDelay {
     if (Integer.BYTES + requestBytes > RequestMemory.SMALL_BYTES) {
       // A large request holds a permit of an UnauthenticatedShare, for which other clients may be
       // waiting.
-      world.threads().sleep(LEAST_NANOS);
+      world.threads().sleep(MIN_DELAY_NANOS);
       return;
     }
     long nowNanos = world.clock().nanoTime();
     long dueNanos =
         lastDueNanos.updateAndGet(last ->
-            nowNanos + Math.clamp(last + BETWEEN_NANOS - nowNanos, LEAST_NANOS, MOST_NANOS));
+            nowNanos
+                + Math.clamp(last + SPACING_NANOS - nowNanos, MIN_DELAY_NANOS, MAX_DELAY_NANOS));
     world.threads().sleep(dueNanos - nowNanos);
   }
 }

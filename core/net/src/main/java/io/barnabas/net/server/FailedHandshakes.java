@@ -30,8 +30,8 @@ final class FailedHandshakes {
   }
 
   /** The log line for a failed handshake; empty if the host had a line less than a minute ago. */
-  Optional<String> line(Client client, String why) {
-    return line(client, why, log.tryLog(client.remoteAddress().getHostString()));
+  Optional<String> rateLimitedLogLine(Client client, String why) {
+    return rateLimitedLogLine(client, why, log.tryLog(client.remoteAddress().getHostString()));
   }
 
   /**
@@ -39,13 +39,14 @@ final class FailedHandshakes {
    * less than a minute ago. Each reason is counted separately, as the operator may be trying one
    * user after the other.
    */
-  Optional<String> lineForReason(Client client, String why) {
+  Optional<String> rateLimitedLogLinePerReason(Client client, String why) {
     String host = client.remoteAddress().getHostString();
     String reason = Printable.line(why, MAX_REASON_LENGTH);
-    return line(client, reason, log.tryLog(host, host + " " + reason));
+    return rateLimitedLogLine(client, reason, log.tryLog(host, host + " " + reason));
   }
 
-  private static Optional<String> line(Client client, String why, OptionalLong unsaid) {
+  private static Optional<String> rateLimitedLogLine(
+      Client client, String why, OptionalLong unsaid) {
     if (unsaid.isEmpty()) {
       return Optional.empty();
     }

@@ -74,8 +74,8 @@ final class FrameReader {
   private long frames;
 
   private volatile @Nullable UnauthenticatedShare awaitedShare;
-  private volatile long readsSeen;
-  private volatile long frameInWant = -1;
+  private volatile long readCount;
+  private volatile long incompleteLargeFrameNumber = -1;
 
   /** Sends finished responses before the reading thread waits. */
   @FunctionalInterface
@@ -85,6 +85,7 @@ final class FrameReader {
 
   /**
    * Creates a reader for a new connection.
+   *
    * @param beforeWaiting runs before each wait for the client or for memory
    * @param ended tells whether the connection has ended, which cancels a wait for memory
    */
@@ -103,11 +104,12 @@ final class FrameReader {
 
   /**
    * Sets the allowed frame sizes and the client's authentication state, from the next frame on.
+   *
    * @param bare whether frames are raw SASL tokens without a header, so that any length down to 0
-   * is valid
+   *     is valid
    * @param authenticated whether the client has authenticated
    */
-  void expect(boolean bare, int maxBytes, boolean authenticated) {
+  void setFrameLimits(boolean bare, int maxBytes, boolean authenticated) {
     isAuthenticated = authenticated;
     minFrameBytes = bare ? 0 : MIN_FRAME_BYTES;
     maxFrameBytes = maxBytes;
@@ -119,7 +121,7 @@ final class FrameReader {
    * @return false if the client has closed the connection
    * @throws MalformedRequestException if the request's length is out of range
    */
-  boolean next() throws IOException, MalformedRequestException {
+  boolean readNextFrame() throws IOException, MalformedRequestException {
     bytes.position(frameEnd);
     frames++;
     if (!fill(Integer.BYTES)) {
@@ -137,8 +139,8 @@ final class FrameReader {
     if (!fill(Integer.BYTES + length)) {
       return false;
     }
-    if (frameInWant >= 0) {
-      frameInWant = -1;
+    if (incompleteLargeFrameNumber >= 0) {
+      incompleteLargeFrameNumber = -1;
     }
     bytes.position(bytes.position() + Integer.BYTES);
     batchingFrames =
@@ -151,9 +153,9 @@ final class FrameReader {
    * Discards the current request after its handler is done. A buffer that was borrowed for it is
    * returned now, because the next read may block for a long time.
    */
-  void handled() throws IOException {
+  void releaseCurrentFrame() throws IOException {
     bytes.position(frameEnd);
-    leaveBorrowed();
+    releaseBorrowedBuffer();
     leaveUnauthenticatedShare();
     frameEnd = bytes.position();
   }
@@ -162,7 +164,7 @@ final class FrameReader {
    * Returns whether the next request is already completely in the buffer and belongs to the given
    * API.
    */
-  boolean hasNext(ApiKeys api) {
+  boolean hasBufferedRequestOf(ApiKeys api) {
     int left = bytes.limit() - frameEnd - Integer.BYTES;
     return left >= Short.BYTES
         && bytes.getInt(frameEnd) <= left
@@ -193,7 +195,7 @@ final class FrameReader {
   void close() {
     bytes = ByteBuffer.allocate(0);
     frameEnd = 0;
-    giveSlab();
+    releaseSlab();
     leaveUnauthenticatedShare();
   }
 
@@ -202,7 +204,7 @@ final class FrameReader {
    * unauthenticated requests may wait for permits, so they are woken only if this reader is among
    * them. Any thread may call this.
    */
-  void wake() {
+  void wakeIfWaitingForMemory() {
     UnauthenticatedShare share = awaitedShare;
     if (share != null) {
       share.wakeWaiters();
@@ -211,16 +213,16 @@ final class FrameReader {
   }
 
   /** The number of reads so far that returned bytes. For any thread. */
-  long readsSeen() {
-    return readsSeen;
+  long readCount() {
+    return readCount;
   }
 
   /**
    * Returns the sequence number (from 1) of the partly received request that holds a large buffer.
    * Returns -1 if there is none, or if it is itself waiting for memory. Any thread may call this.
    */
-  long frameInWant() {
-    return frameInWant;
+  long incompleteLargeFrameNumber() {
+    return incompleteLargeFrameNumber;
   }
 
   private boolean fill(int count) throws IOException {
@@ -229,7 +231,7 @@ final class FrameReader {
     }
     beforeWaiting.run();
     if (!bytes.hasRemaining()) {
-      settle();
+      shrinkIfUnderused();
     }
     while (bytes.remaining() < count) {
       makeSpace(count);
@@ -244,12 +246,12 @@ final class FrameReader {
    * Swaps a large buffer that was borrowed for one request for a small buffer. The bytes after that
    * request always fit, because {@link #read} limits how far it reads ahead.
    */
-  private void leaveBorrowed() throws NoMemoryException {
+  private void releaseBorrowedBuffer() throws NoMemoryException {
     Slab current = slab;
     if (current != null
         && !current.isResident()
         && current.capacity() > RequestMemory.SMALL_BYTES) {
-      use(memory.takeSmall());
+      switchToSlab(memory.acquireSmallSlab());
     }
   }
 
@@ -282,7 +284,7 @@ final class FrameReader {
     }
     wasFilled = end == room;
     reads++;
-    readsSeen = reads;
+    readCount = reads;
     return true;
   }
 
@@ -290,7 +292,7 @@ final class FrameReader {
    * Resets the empty receive buffer, and replaces it by a smaller one if many reads in a row have
    * filled at most a quarter of it.
    */
-  private void settle() throws IOException {
+  private void shrinkIfUnderused() throws IOException {
     int filled = bytes.limit();
     bytes.clear().limit(0);
     Slab current = slab;
@@ -302,7 +304,7 @@ final class FrameReader {
     if (spareFillings > SPARE_FILLINGS) {
       spareFillings = 0;
       wantedCapacity = Math.min(capacity / GROWTH, MAX_READ_AHEAD_BYTES);
-      use(memory.takeSmall());
+      switchToSlab(memory.acquireSmallSlab());
     }
   }
 
@@ -312,7 +314,7 @@ final class FrameReader {
     if (capacity < count && (held == capacity || capacity < RequestMemory.SMALL_BYTES)) {
       grow(count, held);
     } else if (capacity < wantedCapacity && held <= RequestMemory.SMALL_BYTES) {
-      readAhead();
+      growForReadAhead();
     }
     int needed = Math.min(count, bytes.capacity());
     if (bytes.position() + needed > bytes.capacity()
@@ -323,42 +325,42 @@ final class FrameReader {
 
   private void grow(int count, int held) throws IOException {
     if (bytes.capacity() < RequestMemory.SMALL_BYTES) {
-      use(memory.takeSmall());
+      switchToSlab(memory.acquireSmallSlab());
       return;
     }
-    frameInWant = -1;
+    incompleteLargeFrameNumber = -1;
     if (!isAuthenticated && unauthenticatedShare == null) {
       UnauthenticatedShare share = memory.unauthenticatedShare(count);
       awaitedShare = share;
-      share.enter(ended);
+      share.acquirePermit(ended);
       awaitedShare = null;
       unauthenticatedShare = share;
     }
-    Slab larger = memory.take(held, count, ended);
+    Slab larger = memory.acquireSlab(held, count, ended);
     if (isAuthenticated && larger.capacity() >= count) {
-      memory.keep(larger);
+      memory.makeResidentIfSpace(larger);
     }
-    use(larger);
-    frameInWant = frames;
+    switchToSlab(larger);
+    incompleteLargeFrameNumber = frames;
   }
 
   /** Replaces the buffer by one for several requests at a time, if there is memory for it. */
-  private void readAhead() throws IOException {
+  private void growForReadAhead() throws IOException {
     if (wantedCapacity <= RequestMemory.SMALL_BYTES) {
-      use(memory.takeSmall());
+      switchToSlab(memory.acquireSmallSlab());
       return;
     }
-    Slab larger = memory.takeToKeep(wantedCapacity);
+    Slab larger = memory.tryAcquireResidentSlab(wantedCapacity);
     if (larger == null) {
       wantedCapacity = bytes.capacity();
     } else {
-      use(larger);
+      switchToSlab(larger);
     }
   }
 
-  private void use(Slab other) {
+  private void switchToSlab(Slab other) {
     other.bytes().put(bytes).flip();
-    giveSlab();
+    releaseSlab();
     slab = other;
     bytes = other.bytes();
   }
@@ -367,15 +369,15 @@ final class FrameReader {
     UnauthenticatedShare share = unauthenticatedShare;
     unauthenticatedShare = null;
     if (share != null) {
-      share.leave();
+      share.releasePermit();
     }
   }
 
-  private void giveSlab() {
+  private void releaseSlab() {
     Slab old = slab;
     slab = null;
     if (old != null) {
-      memory.give(old);
+      memory.releaseSlab(old);
     }
   }
 }

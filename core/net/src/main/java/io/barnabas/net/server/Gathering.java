@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides whether a connection should pause reading, so that its next Produce requests accumulate
  * in the socket and are replicated together. Only the connection's reading thread may use it.
+ *
  * <p>A follower does one round of replication at a time. The requests of a producer that is limited
  * to five in flight split into two alternating groups, which need two rounds. If they accumulate,
  * they need one round and a pause. That lowers the throughput if a round's time depends mostly on
@@ -58,9 +59,10 @@ final class Gathering {
   /**
    * Records a burst of Produce requests, and returns whether reading should pause until their
    * responses are sent.
+   *
    * @param inFlight the number of the connection's requests without a response
    */
-  boolean isDue(int inFlight, long burstBytes, long nowNanos) {
+  boolean shouldPauseAfterBurst(int inFlight, long burstBytes, long nowNanos) {
     hasLargerWindow |= inFlight > WINDOW;
     periodBytes += burstBytes;
     long elapsedNanos = nowNanos - periodBeganNanos;

@@ -37,15 +37,16 @@ final class ListenerApis {
    */
   record Early(RequestDispatcher always, RequestDispatcher beforeAuthentication) {
     Optional<RequestDispatcher> of(ByteBuffer frame, boolean hasAuthenticated) {
-      if (!hasAuthenticated && beforeAuthentication.serves(frame)) {
+      if (!hasAuthenticated && beforeAuthentication.hasHandlerFor(frame)) {
         return Optional.of(beforeAuthentication);
       }
-      return always.serves(frame) ? Optional.of(always) : Optional.empty();
+      return always.hasHandlerFor(frame) ? Optional.of(always) : Optional.empty();
     }
   }
 
   /**
    * Creates the APIs of a listener of a node that is still starting.
+   *
    * @param early the few APIs that the node can serve already
    * @param sasl authenticates the clients; empty if the listener does not use SASL
    */
@@ -73,7 +74,7 @@ final class ListenerApis {
   }
 
   /** Wraps each request handler of this listener. Must be called after {@link #open}. */
-  void wrap(UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
+  void wrapHandlers(UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
     open(Objects.requireNonNull(all).wrapped(wrapper));
   }
 
@@ -89,16 +90,16 @@ final class ListenerApis {
    * @param hasAuthenticated true also if the listener expects no authentication
    * @return null if the connection must be closed instead
    */
-  @Nullable RequestDispatcher forRequest(ByteBuffer frame, boolean hasAuthenticated) {
+  @Nullable RequestDispatcher awaitDispatcherFor(ByteBuffer frame, boolean hasAuthenticated) {
     RequestDispatcher everything = all;
     if (everything != null) {
       return everything;
     }
     Optional<RequestDispatcher> now = early.of(frame, hasAuthenticated);
-    return now.isPresent() ? now.get() : await();
+    return now.isPresent() ? now.get() : awaitNodeStarted();
   }
 
-  private @Nullable RequestDispatcher await() {
+  private @Nullable RequestDispatcher awaitNodeStarted() {
     long deadlineNanos = world.clock().nanoTime() + MAX_WAIT_NANOS;
     monitor.lock();
     try {

@@ -77,13 +77,13 @@ final class PendingCall implements Call {
 
   /**
    * The connection's account for the heap of waiting fetches and responses. It is null until {@link
-   * #enter} is called.
+   * #startHeapAccounting} is called.
    */
   private WaitingMemory.@Nullable Account memory;
 
   /**
    * The heap bound against which this request counts while its handler keeps it, or null if it is
-   * exempt. Set by {@link #enter}.
+   * exempt. Set by {@link #startHeapAccounting}.
    */
   private WaitingMemory.@Nullable Queued queued;
 
@@ -121,11 +121,11 @@ final class PendingCall implements Call {
     this.clientId = clientId;
     this.receivedNanos = receivedNanos;
     handledNanos = receivedNanos;
-    session.counters().received(api, version);
+    session.counters().countRequest(api, version);
   }
 
   /** Records the estimated heap of the parsed request. */
-  void parsed(long heapBytes) {
+  void setRequestHeapBytes(long heapBytes) {
     requestBytes = heapBytes;
   }
 
@@ -133,12 +133,12 @@ final class PendingCall implements Call {
    * Starts counting this call against the heap bounds for waiting requests, and records how long it
    * waited to be parsed. Called before its handler runs.
    */
-  void enter(WaitingMemory.Account account, long waitedNanos) {
+  void startHeapAccounting(WaitingMemory.Account account, long waitedNanos) {
     queuedNanos = waitedNanos;
     memory = account;
-    queued = queueOf(account);
+    queued = heapBoundFor(account);
     if (api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH) {
-      hold(requestBytes);
+      setHeldBytes(requestBytes);
     }
   }
 
@@ -146,7 +146,7 @@ final class PendingCall implements Call {
    * Sets the row of the table of clients in which this call is recorded. Called before its handler
    * runs.
    */
-  void trackIn(TrackedClient row) {
+  void setTrackedClient(TrackedClient row) {
     tracked = row;
   }
 
@@ -161,13 +161,14 @@ final class PendingCall implements Call {
    * block other requests. Clients must not be able to block the requests by which nodes change an
    * ISR, end a transaction or store acknowledgements; those need ClusterAction.
    */
-  private WaitingMemory.@Nullable Queued queueOf(WaitingMemory.Account account) {
+  private WaitingMemory.@Nullable Queued heapBoundFor(WaitingMemory.Account account) {
     return switch (api) {
       case FETCH, SHARE_FETCH, JOIN_GROUP, SYNC_GROUP -> null;
       case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS, WRITE_TXN_MARKERS, WRITE_SHARE_GROUP_STATE ->
           null;
-      case PRODUCE -> requestBytes > WaitingMemory.LIGHT_WRITE_BYTES ? account.writes() : null;
-      default -> requestBytes > WaitingMemory.LIGHT_BYTES ? account.requests() : null;
+      case PRODUCE ->
+          requestBytes > WaitingMemory.LIGHT_WRITE_BYTES ? account.queuedWrites() : null;
+      default -> requestBytes > WaitingMemory.LIGHT_BYTES ? account.queuedRequests() : null;
     };
   }
 
@@ -175,7 +176,7 @@ final class PendingCall implements Call {
    * Stops counting the request against the heap bound for queued requests, because its handler is
    * done with it.
    */
-  private void leave() {
+  private void releaseQueuedHeap() {
     if (queued != null) {
       hasLeft = true;
       queued.dequeue(this);
@@ -186,14 +187,14 @@ final class PendingCall implements Call {
    * Counts the heap of a response of this length in the connection's account, in place of the
    * request. Called with 0 once the response is written.
    */
-  void holdResponse(int length) {
-    hold((long) RESPONSE_FACTOR * length);
+  void accountResponseHeap(int length) {
+    setHeldBytes((long) RESPONSE_FACTOR * length);
   }
 
-  private void hold(long bytes) {
+  private void setHeldBytes(long bytes) {
     long counted = bytes <= WaitingMemory.LIGHT_BYTES ? 0 : bytes;
     if (counted != heldBytes && memory != null) {
-      memory.hold(counted - heldBytes);
+      memory.addHeldBytes(counted - heldBytes);
       heldBytes = counted;
     }
   }
@@ -202,7 +203,7 @@ final class PendingCall implements Call {
    * Marks this call as a follower's Fetch, whose times are counted separately from those of
    * consumers.
    */
-  void setOfFollower() {
+  void markAsFollowerFetch() {
     isOfFollower = true;
   }
 
@@ -210,7 +211,7 @@ final class PendingCall implements Call {
    * Records that the handler has returned. A large request that has no response yet counts against
    * the heap bound for queued requests from now on.
    */
-  void handled() {
+  void onHandlerReturned() {
     handledNanos = session.counters().nanoTime();
     if (queued != null && !hasLeft) {
       queued.enqueue(this, requestBytes);
@@ -231,7 +232,7 @@ final class PendingCall implements Call {
    * Moves the call from OPEN to DONE or TAKEN. Stores the handler's response and its reason for
    * closing the connection, either of which may be null.
    */
-  void ready(State next, @Nullable ApiMessage message, @Nullable String reasonToClose) {
+  void setResult(State next, @Nullable ApiMessage message, @Nullable String reasonToClose) {
     state = next;
     response = message;
     Optional<MemoryFile> pinned = ResponseRecords.pinnedFile(message);
@@ -249,7 +250,7 @@ final class PendingCall implements Call {
    * Claims the response for writing by moving the call from DONE to TAKEN. Returns false, and
    * changes nothing, in any other state.
    */
-  boolean take() {
+  boolean tryClaimForWriting() {
     boolean isDone = state == State.DONE;
     if (isDone) {
       state = State.TAKEN;
@@ -282,7 +283,7 @@ final class PendingCall implements Call {
    * Registers the callback for a disconnect before the response. Returns true if the connection has
    * already ended, so that the caller must run the callback at once.
    */
-  boolean awaitDisconnect(Runnable action, boolean hasEnded) {
+  boolean registerDisconnectCallback(Runnable action, boolean hasEnded) {
     if (onDisconnect != null) {
       throw new IllegalStateException("a second action for " + this);
     }
@@ -296,7 +297,7 @@ final class PendingCall implements Call {
    * Registers the callback for a node shutdown before the response. Returns true if the shutdown
    * has already begun, so that the caller must run the callback at once.
    */
-  boolean awaitDrain(Runnable action, boolean hasEnded, boolean isDraining) {
+  boolean registerDrainCallback(Runnable action, boolean hasEnded, boolean isDraining) {
     if (onDrain != null) {
       throw new IllegalStateException("a second action for " + this);
     }
@@ -327,11 +328,11 @@ final class PendingCall implements Call {
    * Computes the size of a response that must wait behind earlier ones, and counts its heap in the
    * connection's account. It may be much larger than its request.
    */
-  void weighResponse() {
+  void measureWaitingResponse() {
     MessageSizeAccumulator size = new MessageSizeAccumulator();
     Objects.requireNonNull(response).addSize(size, new ObjectSerializationCache(), version);
     waitingBytes = size.sizeExcludingZeroCopy();
-    holdResponse(waitingBytes);
+    accountResponseHeap(waitingBytes);
   }
 
   int waitingBytes() {
@@ -340,8 +341,8 @@ final class PendingCall implements Call {
 
   /** Writes the response, if there is one, and releases its stored records. */
   void writeTo(ResponseWriter writer) throws IOException {
-    long beganNanos = responded();
-    long writesBefore = writer.writesSeen();
+    long beganNanos = recordResponseMetrics();
+    long writesBefore = writer.writeCount();
     try {
       if (response != null) {
         writer.write(this, response);
@@ -351,28 +352,28 @@ final class PendingCall implements Call {
     }
     // If the response only went into the buffer, sending took too little time to be worth reading
     // the clock.
-    track(
+    recordInClientTable(
         beganNanos,
-        writer.writesSeen() == writesBefore ? beganNanos : session.counters().nanoTime());
+        writer.writeCount() == writesBefore ? beganNanos : session.counters().nanoTime());
   }
 
   /**
    * Records the request and its times in the client's row of the table of clients. Time spent
    * behind earlier responses counts as waiting time of this request.
    */
-  private void track(long beganNanos, long sentNanos) {
+  private void recordInClientTable(long beganNanos, long sentNanos) {
     if (tracked == null) {
       return;
     }
     if (api != ApiKeys.PRODUCE && (api != ApiKeys.FETCH || isOfFollower)) {
-      tracked.responded();
+      tracked.recordResponse();
       return;
     }
     long workNanos = readyNanos - receivedNanos;
     long handlerNanos = handledNanos - receivedNanos;
     long localNanos = handlerNanos == 0 ? workNanos : Math.min(handlerNanos, workNanos);
     long waitNanos = beganNanos - receivedNanos - localNanos;
-    tracked.responded(api, localNanos, waitNanos, sentNanos - beganNanos, throttleNanos);
+    tracked.recordResponse(api, localNanos, waitNanos, sentNanos - beganNanos, throttleNanos);
   }
 
   void releaseRecords() {
@@ -387,18 +388,21 @@ final class PendingCall implements Call {
     return closeReason != null;
   }
 
-  CloseException closing() {
+  CloseException newCloseException() {
     return new CloseException(Objects.requireNonNull(closeReason));
   }
 
   /**
    * Updates the metrics for the request's times and the response's errors, right before the
    * response is written.
+   *
    * @return the current time in nanoseconds
    */
-  private long responded() {
+  private long recordResponseMetrics() {
     long nowNanos =
-        session.counters().responded(api, isOfFollower, receivedNanos, handledNanos, readyNanos);
+        session
+            .counters()
+            .recordRequestTimes(api, isOfFollower, receivedNanos, handledNanos, readyNanos);
     if (response != null) {
       session.counters().countErrors(api, response, activity());
     }
@@ -406,8 +410,11 @@ final class PendingCall implements Call {
   }
 
   /** Begins to measure how long the response takes to send. Returns null if no sample is due. */
-  SampledTimes.@Nullable Sample sample() {
-    return session.counters().sampled().begin(api, isOfFollower, readyNanos, queuedNanos);
+  SampledTimes.@Nullable Sample beginSendSample() {
+    return session
+        .counters()
+        .sampled()
+        .beginSampleIfDue(api, isOfFollower, readyNanos, queuedNanos);
   }
 
   ApiKeys api() {
@@ -444,53 +451,53 @@ final class PendingCall implements Call {
   }
 
   @Override
-  public void holdUntil(CompletionStage<?> done) {
-    session.holds().until(done);
+  public void pauseReadingUntil(CompletionStage<?> done) {
+    session.readPauses().pauseUntil(done);
   }
 
   @Override
-  public void holdFor(long nanos) {
+  public void pauseReadingFor(long nanos) {
     throttleNanos = Math.max(throttleNanos, nanos);
-    session.holds().forNanos(nanos);
+    session.readPauses().pauseForNanos(nanos);
   }
 
   @Override
   public void respond(ApiMessage message) {
-    leave();
-    session.responses().done(this, message, null);
+    releaseQueuedHeap();
+    session.responses().completeCall(this, message, null);
   }
 
   @Override
-  public void respondHere(ApiMessage message) {
-    leave();
-    session.responses().respondHere(this, message);
+  public void respondOnCurrentThread(ApiMessage message) {
+    releaseQueuedHeap();
+    session.responses().respondOnCurrentThread(this, message);
   }
 
   @Override
-  public void afterBurst(Runnable action) {
-    session.burst().add(action);
+  public void runAfterProduceBurst(Runnable action) {
+    session.burst().deferAction(action);
   }
 
   @Override
-  public void awaitsFollowers() {
-    session.burst().awaitsFollowers();
+  public void markAwaitingReplication() {
+    session.burst().markAwaitingReplication();
   }
 
   @Override
   public void respondNothing() {
-    leave();
-    session.responses().done(this, null, null);
+    releaseQueuedHeap();
+    session.responses().completeCall(this, null, null);
   }
 
   @Override
   public void close(String reason) {
-    leave();
-    session.responses().done(this, null, reason);
+    releaseQueuedHeap();
+    session.responses().completeCall(this, null, reason);
   }
 
   void respondAndClose(ApiMessage message, String reason) {
-    leave();
-    session.responses().done(this, message, reason);
+    releaseQueuedHeap();
+    session.responses().completeCall(this, message, reason);
   }
 
   @Override
@@ -502,7 +509,7 @@ final class PendingCall implements Call {
         .onDisconnect(
             this,
             () -> {
-              leave();
+              releaseQueuedHeap();
               action.run();
             });
   }

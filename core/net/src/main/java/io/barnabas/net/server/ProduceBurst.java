@@ -10,6 +10,7 @@ import java.util.function.Consumer;
  * The Produce requests that a connection has read together. They share one fsync and one round of
  * replication, whose CPU cost hardly depends on their size. Only the connection's reading thread
  * may use it.
+ *
  * <p>A burst consists of the requests that happen to have arrived, unless {@link Gathering} pauses
  * reading so that more accumulate.
  */
@@ -31,6 +32,7 @@ final class ProduceBurst {
 
   /**
    * Creates an empty burst.
+   *
    * @param runner runs all actions of a list, even if one fails
    */
   ProduceBurst(
@@ -45,16 +47,16 @@ final class ProduceBurst {
    * Defers an action, such as starting a flush, until all Produce requests that arrived together
    * are handled. Runs the deferred actions early if there are too many.
    */
-  void add(Runnable action) {
+  void deferAction(Runnable action) {
     actions.add(action);
     // Requests with acks=0 never fill the response queue, so the number of deferred actions needs
     // its own limit.
     if (actions.size() >= ResponseQueue.MAX_WAITING) {
-      end();
+      runDeferredActions();
     }
   }
 
-  void received(int requestBytes) {
+  void addRequestBytes(int requestBytes) {
     bytes += requestBytes;
   }
 
@@ -62,7 +64,7 @@ final class ProduceBurst {
    * Records that a response in this burst waits for replication, so that letting the next requests
    * accumulate may help.
    */
-  void awaitsFollowers() {
+  void markAwaitingReplication() {
     isReplicated = true;
   }
 
@@ -70,7 +72,7 @@ final class ProduceBurst {
     return isReplicated;
   }
 
-  boolean isOpen() {
+  boolean hasDeferredActions() {
     return !actions.isEmpty();
   }
 
@@ -78,8 +80,8 @@ final class ProduceBurst {
    * Runs the actions that the burst's handlers have deferred. The reading thread must call this
    * before it waits for a request or a response, and before it ends.
    */
-  void end() {
-    if (isOpen()) {
+  void runDeferredActions() {
+    if (hasDeferredActions()) {
       runner.accept(actions);
       actions.clear();
     }
@@ -89,14 +91,15 @@ final class ProduceBurst {
    * Pauses reading after a burst has ended, if letting the next Produce requests accumulate is
    * expected to raise the throughput.
    */
-  void letNextGather() {
+  void pauseToAccumulateRequests() {
     long beganNanos = clock.nanoTime();
-    boolean isDue = gathering.isDue(responses.countIfOnlyProduce(), bytes, beganNanos);
+    boolean isDue =
+        gathering.shouldPauseAfterBurst(responses.countIfOnlyProduce(), bytes, beganNanos);
     bytes = 0;
     isReplicated = false;
     if (isDue && responses.awaitEmpty(beganNanos + MAX_WAIT_NANOS)) {
-      pauses.forNanos(gathering.pauseNanosAfter(clock.nanoTime() - beganNanos));
-      pauses.await();
+      pauses.pauseForNanos(gathering.pauseNanosAfter(clock.nanoTime() - beganNanos));
+      pauses.awaitResumed();
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.barnabas.net.server;
 
-import io.barnabas.net.Call;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.util.concurrent.CompletionStage;
@@ -23,7 +22,7 @@ final class ReadPauses {
   private volatile boolean bytesInUse;
 
   // Under the monitor.
-  private int open;
+  private int pendingStages;
   private boolean pausing;
   private long pausedUntilNanos;
   private boolean ending;
@@ -37,17 +36,17 @@ final class ReadPauses {
    * Suspends reading from the connection, and keeps the current request's bytes valid, until the
    * given stage completes.
    */
-  void until(CompletionStage<?> done) {
-    change(1);
-    var _ = done.whenComplete((result, failure) -> change(-1));
+  void pauseUntil(CompletionStage<?> done) {
+    addPendingStages(1);
+    var _ = done.whenComplete((result, failure) -> addPendingStages(-1));
   }
 
-  private void change(int by) {
+  private void addPendingStages(int by) {
     monitor.lock();
     try {
-      open += by;
-      bytesInUse = open > 0;
-      held = open > 0 || pausing;
+      pendingStages += by;
+      bytesInUse = pendingStages > 0;
+      held = pendingStages > 0 || pausing;
       monitor.signalAll();
     } finally {
       monitor.unlock();
@@ -58,7 +57,7 @@ final class ReadPauses {
    * Suspends reading from the connection for the given time, unless a longer pause is already
    * running.
    */
-  void forNanos(long nanos) {
+  void pauseForNanos(long nanos) {
     long until = world.clock().nanoTime() + nanos;
     monitor.lock();
     try {
@@ -77,7 +76,7 @@ final class ReadPauses {
    * Returns whether reading is suspended. It takes no lock, because the reading thread calls it for
    * each request.
    */
-  boolean isHeld() {
+  boolean isPaused() {
     return held;
   }
 
@@ -90,10 +89,10 @@ final class ReadPauses {
   }
 
   /** Waits until no request's bytes are in use. */
-  void awaitBytes() {
+  void awaitRequestBytesReleased() {
     monitor.lock();
     try {
-      while (open > 0) {
+      while (pendingStages > 0) {
         monitor.await();
       }
     } finally {
@@ -102,11 +101,11 @@ final class ReadPauses {
   }
 
   /** Waits until the connection may be read again. */
-  void await() {
+  void awaitResumed() {
     monitor.lock();
     try {
-      while (open > 0 || isPausing()) {
-        if (open > 0) {
+      while (pendingStages > 0 || isPausing()) {
+        if (pendingStages > 0) {
           monitor.await();
         } else {
           monitor.awaitUntil(pausedUntilNanos);
@@ -119,7 +118,7 @@ final class ReadPauses {
 
   private boolean isPausing() {
     pausing = pausing && !ending && pausedUntilNanos - world.clock().nanoTime() > 0;
-    held = open > 0 || pausing;
+    held = pendingStages > 0 || pausing;
     return pausing;
   }
 

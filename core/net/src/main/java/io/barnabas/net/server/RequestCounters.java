@@ -21,7 +21,7 @@ final class RequestCounters {
   private final World world;
 
   /** The counters by API number, each made with its API's first request. */
-  private final AtomicReferenceArray<OfApi> all = new AtomicReferenceArray<>(highest() + 1);
+  private final AtomicReferenceArray<OfApi> all = new AtomicReferenceArray<>(highestApiKey() + 1);
 
   private final Times ofConsumers;
   private final Times ofFollowers;
@@ -38,7 +38,7 @@ final class RequestCounters {
     return sampled;
   }
 
-  private static int highest() {
+  private static int highestApiKey() {
     int highest = 0;
     for (ApiKeys api : ApiKeys.values()) {
       highest = Math.max(highest, api.id);
@@ -88,7 +88,7 @@ final class RequestCounters {
     }
   }
 
-  private OfApi of(ApiKeys api) {
+  private OfApi countersOf(ApiKeys api) {
     OfApi known = all.get(api.id);
     if (known == null) {
       // Two threads may both create this object. That is harmless, because both refer to the same
@@ -99,16 +99,16 @@ final class RequestCounters {
     return known;
   }
 
-  void received(ApiKeys api, short version) {
-    of(api).byVersion[version].increment();
+  void countRequest(ApiKeys api, short version) {
+    countersOf(api).byVersion[version].increment();
   }
 
-  void refused(ApiKeys api) {
-    of(api).refused.increment();
+  void countRefusal(ApiKeys api) {
+    countersOf(api).refused.increment();
   }
 
   void countErrors(ApiKeys api, ApiMessage response, ClientActivity client) {
-    of(api).errors.count(response, client);
+    countersOf(api).errors.count(response, client);
   }
 
   long nanoTime() {
@@ -117,18 +117,19 @@ final class RequestCounters {
 
   /**
    * Adds the times of a request, whose response is about to be sent, to the latency metrics.
+   *
    * @param handledNanos when the handler returned; {@code receivedNanos} if it has not yet
    * @param readyNanos when the handler gave the response
    * @return the current time in nanoseconds
    */
-  long responded(
+  long recordRequestTimes(
       ApiKeys api, boolean isOfFollower, long receivedNanos, long handledNanos, long readyNanos) {
     long now = nanoTime();
     long nanos = now - receivedNanos;
     long queuedNanos = Math.min(now - readyNanos, now - handledNanos);
     long localNanos =
         handledNanos == receivedNanos ? nanos - queuedNanos : handledNanos - receivedNanos;
-    of(api).times.add(nanos, localNanos, queuedNanos);
+    countersOf(api).times.add(nanos, localNanos, queuedNanos);
     if (api == ApiKeys.FETCH) {
       (isOfFollower ? ofFollowers : ofConsumers).add(nanos, localNanos, queuedNanos);
     }

@@ -31,7 +31,7 @@ final class RequestDispatcher {
 
   RequestDispatcher(Collection<? extends ApiHandler<?>> all) {
     for (ApiHandler<?> handler : all) {
-      if (handlers.put(handler.api().id, anyRequest(handler)) != null) {
+      if (handlers.put(handler.api().id, castToGenericHandler(handler)) != null) {
         throw new IllegalArgumentException("two handlers for " + handler.api());
       }
     }
@@ -46,7 +46,7 @@ final class RequestDispatcher {
    * messages that were parsed for its own API.
    */
   @SuppressWarnings("unchecked")
-  private static ApiHandler<ApiMessage> anyRequest(ApiHandler<?> handler) {
+  private static ApiHandler<ApiMessage> castToGenericHandler(ApiHandler<?> handler) {
     return (ApiHandler<ApiMessage>) handler;
   }
 
@@ -54,7 +54,7 @@ final class RequestDispatcher {
    * Whether there is a handler for the request in the frame, from the frame's position to its
    * limit.
    */
-  boolean serves(ByteBuffer frame) {
+  boolean hasHandlerFor(ByteBuffer frame) {
     return handlers.containsKey(frame.getShort(frame.position()));
   }
 
@@ -64,7 +64,7 @@ final class RequestDispatcher {
    * @param frame from its position to its limit; must not change until the request is handled
    * @param maxHeapBytes for the parsed request
    */
-  Incoming read(ByteBuffer frame, Session session, long receivedNanos, long maxHeapBytes)
+  Incoming parseRequest(ByteBuffer frame, Session session, long receivedNanos, long maxHeapBytes)
       throws MalformedRequestException {
     int start = frame.position();
     short key = frame.getShort(start);
@@ -92,9 +92,9 @@ final class RequestDispatcher {
       }
       RequestBytes body = new RequestBytes(frame, maxHeapBytes);
       ApiMessage request = readBody(handler.api(), version, body);
-      call.parsed(body.heapBytes() + HeapShare.bytesOf(clientId));
+      call.setRequestHeapBytes(body.heapBytes() + HeapShare.bytesOf(clientId));
       if (request instanceof FetchRequestData fetch && FetchRequest.replicaId(fetch) >= 0) {
-        call.setOfFollower();
+        call.markAsFollowerFetch();
       }
       return new Known(handler, request, call);
     } catch (RuntimeException | OutOfMemoryError e) {

@@ -43,7 +43,7 @@ final class ResponseErrors {
       new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-          return codesAndParts(type);
+          return errorCodeAndListFields(type);
         }
       };
 
@@ -61,7 +61,7 @@ final class ResponseErrors {
     } else if (api == ApiKeys.FETCH && response instanceof FetchResponseData fetch) {
       countOfFetch(fetch);
     } else {
-      countWithin(response, api == ApiKeys.API_VERSIONS ? ClientActivity.NONE : client);
+      countErrorsByReflection(response, api == ApiKeys.API_VERSIONS ? ClientActivity.NONE : client);
     }
   }
 
@@ -84,13 +84,13 @@ final class ResponseErrors {
     }
   }
 
-  private void countWithin(Message message, ClientActivity client) {
+  private void countErrorsByReflection(Message message, ClientActivity client) {
     try {
       for (Field field : FIELDS.get(message.getClass())) {
         if (field.getType() == short.class) {
           short code = field.getShort(message);
           countCode(code);
-          note(code, message, client);
+          recordRefusal(code, message, client);
         } else if (field.get(message) instanceof Collection<?> parts) {
           countOfParts(parts, client);
         }
@@ -106,17 +106,17 @@ final class ResponseErrors {
         // A list of numbers or strings contains no error codes.
         return;
       }
-      countWithin(part, client);
+      countErrorsByReflection(part, client);
     }
   }
 
-  private void note(short code, Message part, ClientActivity client) {
+  private void recordRefusal(short code, Message part, ClientActivity client) {
     if (part instanceof MetadataResponseTopic topic) {
-      noteTopic(topic, client);
+      recordTopicRefusal(topic, client);
     } else if (code != 0
         && !(part instanceof MetadataResponsePartition)
         && !ROUTINE.contains(Errors.forCode(code))) {
-      client.refused(RefusedRequest.of(api, Errors.forCode(code)));
+      client.recordRefusal(RefusedRequest.of(api, Errors.forCode(code)));
     }
   }
 
@@ -124,17 +124,18 @@ final class ResponseErrors {
    * Records a topic's error in a Metadata response as a refusal of the client. If the topic has no
    * error, records the first error of its partitions.
    */
-  private void noteTopic(MetadataResponseTopic topic, ClientActivity client) {
+  private void recordTopicRefusal(MetadataResponseTopic topic, ClientActivity client) {
     if (topic.errorCode() != 0) {
       RefusedRequest refused = RefusedRequest.of(api, Errors.forCode(topic.errorCode()));
-      client.refused(topic.name() == null ? refused : refused.on(Resource.topic(topic.name())));
+      client.recordRefusal(
+          topic.name() == null ? refused : refused.withResource(Resource.topic(topic.name())));
       return;
     }
     for (MetadataResponsePartition partition : topic.partitions()) {
       if (partition.errorCode() != 0) {
-        client.refused(
+        client.recordRefusal(
             RefusedRequest.of(api, Errors.forCode(partition.errorCode()))
-                .on(Optional.ofNullable(topic.name()), partition.partitionIndex()));
+                .withResource(Optional.ofNullable(topic.name()), partition.partitionIndex()));
         return;
       }
     }
@@ -146,7 +147,7 @@ final class ResponseErrors {
     }
   }
 
-  private static List<Field> codesAndParts(Class<?> type) {
+  private static List<Field> errorCodeAndListFields(Class<?> type) {
     List<Field> found = new ArrayList<>();
     for (Field field : type.getDeclaredFields()) {
       boolean isWanted =

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The responses of one connection, in the order of their requests. The reading thread writes a
  * response that is ready at once if the queue is empty. The writing thread writes all others; it
- * starts with the first call that is queued. {@link Call#respondHere} lets a third thread write the
- * oldest response. Thread-safe.
+ * starts with the first call that is queued. {@link Call#respondOnCurrentThread} lets a third
+ * thread write the oldest response. Thread-safe.
  *
  * <p>A call begins as OPEN. Only the thread that makes it TAKEN writes its response.
  *
  * <pre>
  * from        to       thread   when
- * OPEN        DONE     any      done: the handler responds, or wants the connection closed
- * OPEN        TAKEN    third    respondHere: the call is the oldest, and the writing thread waits
- * DONE        TAKEN    reading  handled: the queue is empty, so the call never enters it
- * DONE        TAKEN    writing  takeBatch: the call and all older ones in the queue are DONE
- * OPEN, DONE  DROPPED  any      end, done, handled: the connection has ended or broken
+ * OPEN        DONE     any      completeCall: the handler responds, or closes the connection
+ * OPEN        TAKEN    third    respondOnCurrentThread: oldest call, and idle writing thread
+ * DONE        TAKEN    reading  writeOrEnqueue: the queue is empty, so the call never enters it
+ * DONE        TAKEN    writing  awaitReadyCalls: the call and all older ones in the queue are DONE
+ * OPEN, DONE  DROPPED  any      the connection has ended or broken
  * </pre>
  */
 final class ResponseQueue {
@@ -60,7 +60,7 @@ final class ResponseQueue {
 
   private long waitingBytes;
   private boolean writerStarted;
-  private boolean waited;
+  private boolean isWriterIdle;
   private boolean draining;
   private volatile boolean ended;
 
@@ -73,28 +73,28 @@ final class ResponseQueue {
      * keeps its buffers until that thread is done. Called under the queue's lock, before the
      * connection has ended.
      */
-    void guestComes();
+    void registerHandlerThread();
 
     /**
      * Writes the call's response on the current thread, which belongs to the handler, and then
      * unregisters that thread from the connection.
      */
-    void guestWrites(PendingCall call);
+    void writeOnHandlerThread(PendingCall call);
 
     /**
      * Called on the reading thread when the response queue is full, before that thread waits for
      * space.
      */
-    void full();
+    void onQueueFull();
 
     /** Called after {@link #drain} when the queue has become empty. */
-    void drained();
+    void onQueueDrained();
 
     /**
      * Runs callbacks that handlers have registered, and logs their failures. Called without holding
      * locks.
      */
-    void tell(List<Runnable> actions);
+    void runCallbacks(List<Runnable> actions);
   }
 
   ResponseQueue(Monitor monitor, ResponseWriter writer, Owner owner) {
@@ -109,15 +109,15 @@ final class ResponseQueue {
    * Stores a handler's response, or its reason to close the connection, and wakes the writing
    * thread if this is the oldest call. Discards the response if the connection has ended.
    */
-  void done(PendingCall call, @Nullable ApiMessage response, @Nullable String closeReason) {
+  void completeCall(PendingCall call, @Nullable ApiMessage response, @Nullable String closeReason) {
     monitor.lock();
     try {
       if (call.state() == State.DONE || call.state() == State.TAKEN) {
         throw new IllegalStateException("a second response to " + call);
       }
       if (!ended && call.state() == State.OPEN) {
-        call.ready(State.DONE, response, closeReason);
-        if (waited && queue.peek() == call) {
+        call.setResult(State.DONE, response, closeReason);
+        if (isWriterIdle && queue.peek() == call) {
           monitor.signalAll();
         }
         return;
@@ -133,35 +133,35 @@ final class ResponseQueue {
    * Writes the response on the calling thread if its call is the oldest and the writing thread is
    * idle. Otherwise leaves the response to the connection's own threads.
    */
-  void respondHere(PendingCall call, ApiMessage response) {
+  void respondOnCurrentThread(PendingCall call, ApiMessage response) {
     boolean here;
     monitor.lock();
     try {
       // The writing thread is idle and cannot proceed before this call, the oldest, is done. So
       // this thread may use the writer.
-      here = waited && !ended && call.state() == State.OPEN && queue.peek() == call;
+      here = isWriterIdle && !ended && call.state() == State.OPEN && queue.peek() == call;
       if (here) {
-        call.ready(State.TAKEN, response, null);
-        owner.guestComes();
+        call.setResult(State.TAKEN, response, null);
+        owner.registerHandlerThread();
       }
     } finally {
       monitor.unlock();
     }
     if (here) {
-      owner.guestWrites(call);
+      owner.writeOnHandlerThread(call);
     } else {
-      done(call, response, null);
+      completeCall(call, response, null);
     }
   }
 
   /**
    * Writes and flushes the oldest response on a handler's own thread, and removes its call from the
-   * queue. That thread must have been registered with {@link Owner#guestComes}.
+   * queue. That thread must have been registered with {@link Owner#registerHandlerThread}.
    */
-  void writeAsGuest(PendingCall call) throws IOException {
+  void writeOnHandlerThread(PendingCall call) throws IOException {
     call.writeTo(writer);
     writer.flush();
-    finished(new ArrayList<>(List.of(call)));
+    removeWrittenCalls(new ArrayList<>(List.of(call)));
   }
 
   /**
@@ -171,7 +171,7 @@ final class ResponseQueue {
   void onDisconnect(PendingCall call, Runnable action) {
     monitor.lock();
     try {
-      if (!call.awaitDisconnect(action, ended)) {
+      if (!call.registerDisconnectCallback(action, ended)) {
         return;
       }
     } finally {
@@ -187,7 +187,7 @@ final class ResponseQueue {
   void onDrain(PendingCall call, Runnable action) {
     monitor.lock();
     try {
-      if (!call.awaitDrain(action, ended, draining)) {
+      if (!call.registerDrainCallback(action, ended, draining)) {
         return;
       }
     } finally {
@@ -213,9 +213,9 @@ final class ResponseQueue {
    * Returns the number of socket writes so far if an unsent response pins a file in the cache of
    * tiered storage while downloads wait for space. Otherwise returns -1.
    */
-  long writesWhilePinning() {
+  long writeCountWhilePinningCache() {
     MemoryFile file = lastPinned;
-    return file != null && pinning.get() > 0 && file.isCacheScarce() ? writer.writesSeen() : -1;
+    return file != null && pinning.get() > 0 && file.isCacheScarce() ? writer.writeCount() : -1;
   }
 
   boolean isEnded() {
@@ -226,7 +226,7 @@ final class ResponseQueue {
    * Returns whether the oldest call still has no response from its handler, so that the client is
    * waiting for this node.
    */
-  boolean isOwing() {
+  boolean isAwaitingHandler() {
     monitor.lock();
     try {
       PendingCall oldest = queue.peek();
@@ -264,7 +264,7 @@ final class ResponseQueue {
     } finally {
       monitor.unlock();
     }
-    owner.tell(actions);
+    owner.runCallbacks(actions);
   }
 
   /**
@@ -304,8 +304,8 @@ final class ResponseQueue {
    * is empty, and otherwise queues the call. Blocks until the queue has space for the next call. If
    * the connection has ended or breaks, runs the call's disconnect callback.
    */
-  void handled(PendingCall call) throws IOException, CloseException {
-    if (takeDirect(call)) {
+  void writeOrEnqueue(PendingCall call) throws IOException, CloseException {
+    if (tryClaimForDirectWrite(call)) {
       writeDirect(call);
       return;
     }
@@ -313,7 +313,7 @@ final class ResponseQueue {
     try {
       flush();
       if (hasResponse(call)) {
-        call.weighResponse();
+        call.measureWaitingResponse();
       }
       added = add(call);
     } finally {
@@ -322,8 +322,8 @@ final class ResponseQueue {
       }
     }
     if (monitor.locked(this::isFull)) {
-      owner.full();
-      awaitPlace();
+      owner.onQueueFull();
+      awaitQueueSpace();
     }
   }
 
@@ -336,13 +336,13 @@ final class ResponseQueue {
       monitor.unlock();
     }
     call.releaseRecords();
-    owner.tell(actions);
+    owner.runCallbacks(actions);
   }
 
-  private boolean takeDirect(PendingCall call) {
+  private boolean tryClaimForDirectWrite(PendingCall call) {
     monitor.lock();
     try {
-      return !ended && queue.isEmpty() && call.take();
+      return !ended && queue.isEmpty() && call.tryClaimForWriting();
     } finally {
       monitor.unlock();
     }
@@ -355,7 +355,7 @@ final class ResponseQueue {
       flush();
     }
     if (call.closesConnection()) {
-      throw call.closing();
+      throw call.newCloseException();
     }
   }
 
@@ -404,11 +404,11 @@ final class ResponseQueue {
     } finally {
       monitor.unlock();
     }
-    owner.tell(actions);
+    owner.runCallbacks(actions);
     return true;
   }
 
-  private void awaitPlace() {
+  private void awaitQueueSpace() {
     monitor.lock();
     try {
       while (isFull() && !ended) {
@@ -460,7 +460,7 @@ final class ResponseQueue {
   /** Writes responses until the connection ends. */
   void writeLoop() throws IOException, CloseException {
     List<PendingCall> batch = new ArrayList<>();
-    while (takeBatch(batch)) {
+    while (awaitReadyCalls(batch)) {
       int next = 0;
       try {
         while (next < batch.size()) {
@@ -468,30 +468,30 @@ final class ResponseQueue {
           call.writeTo(writer);
           if (call.closesConnection()) {
             writer.flush();
-            throw call.closing();
+            throw call.newCloseException();
           }
         }
         writer.flush();
       } finally {
         batch.subList(next, batch.size()).forEach(PendingCall::releaseRecords);
       }
-      finished(batch);
+      removeWrittenCalls(batch);
     }
   }
 
-  private boolean takeBatch(List<PendingCall> batch) {
+  private boolean awaitReadyCalls(List<PendingCall> batch) {
     monitor.lock();
     try {
-      waited = true;
+      isWriterIdle = true;
       while (!ended && !isHeadDone()) {
         monitor.await();
       }
-      waited = false;
+      isWriterIdle = false;
       if (ended) {
         return false;
       }
       for (PendingCall call : queue) {
-        if (!call.take()) {
+        if (!call.tryClaimForWriting()) {
           break;
         }
         batch.add(call);
@@ -507,7 +507,7 @@ final class ResponseQueue {
     return head != null && head.state() == State.DONE;
   }
 
-  private void finished(List<PendingCall> batch) {
+  private void removeWrittenCalls(List<PendingCall> batch) {
     boolean drained;
     monitor.lock();
     try {
@@ -516,7 +516,7 @@ final class ResponseQueue {
         waitingBytes -= queue.remove().waitingBytes();
       }
       drained = draining && queue.isEmpty();
-      if (full || queue.isEmpty() || (waited && isHeadDone())) {
+      if (full || queue.isEmpty() || (isWriterIdle && isHeadDone())) {
         monitor.signalAll();
       }
     } finally {
@@ -524,7 +524,7 @@ final class ResponseQueue {
     }
     batch.clear();
     if (drained) {
-      owner.drained();
+      owner.onQueueDrained();
     }
   }
 }

@@ -56,7 +56,7 @@ final class ResponseWriter implements Writable {
   private @Nullable Slab slab;
   private long streamedBytes;
   private long writes;
-  private volatile long writesSeen;
+  private volatile long writeCount;
 
   ResponseWriter(Connection connection, SlabPool pool) {
     this.connection = connection;
@@ -69,11 +69,11 @@ final class ResponseWriter implements Writable {
    * @throws RuntimeException if the message cannot be written in this version
    */
   void write(PendingCall call, ApiMessage message) throws IOException {
-    SampledTimes.Sample sample = call.sample();
+    SampledTimes.Sample sample = call.beginSendSample();
     ObjectSerializationCache cache = new ObjectSerializationCache();
     MessageSizeAccumulator size = new MessageSizeAccumulator();
     message.addSize(size, cache, call.version());
-    call.holdResponse(size.sizeExcludingZeroCopy());
+    call.accountResponseHeap(size.sizeExcludingZeroCopy());
     boolean flexible = call.api().responseHeaderVersion(call.version()) >= 1;
     int length = Math.addExact(size.totalSize(), flexible ? 5 : 4);
     long begin = streamedBytes + out.position();
@@ -87,7 +87,7 @@ final class ResponseWriter implements Writable {
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
-    call.holdResponse(0);
+    call.accountResponseHeap(0);
     long written = streamedBytes + out.position() - begin;
     if (written != length + (long) Integer.BYTES) {
       throw new IllegalStateException(
@@ -96,13 +96,13 @@ final class ResponseWriter implements Writable {
     if (sample != null) {
       unsent.add(sample);
       if (out.position() == 0) {
-        countSent();
+        completeSamples();
       }
     }
   }
 
-  private void countSent() {
-    unsent.forEach(SampledTimes.Sample::sent);
+  private void completeSamples() {
+    unsent.forEach(SampledTimes.Sample::recordSent);
     unsent.clear();
   }
 
@@ -125,14 +125,14 @@ final class ResponseWriter implements Writable {
     slab = null;
     if (old != null) {
       out = first == null ? ByteBuffer.allocate(0) : first;
-      pool.give(old);
+      pool.release(old);
     }
     out.clear();
   }
 
   /** The number of writes to the connection so far. For any thread. */
-  long writesSeen() {
-    return writesSeen;
+  long writeCount() {
+    return writeCount;
   }
 
   private void flushWith(ByteBuffer... more) throws IOException {
@@ -145,19 +145,19 @@ final class ResponseWriter implements Writable {
     }
     connection.write(all);
     out.clear();
-    moved(bytes);
+    recordWrite(bytes);
     if (!unsent.isEmpty()) {
-      countSent();
+      completeSamples();
     }
   }
 
-  private void moved(long bytes) {
+  private void recordWrite(long bytes) {
     streamedBytes += bytes;
     writes++;
-    writesSeen = writes;
+    writeCount = writes;
   }
 
-  private ByteBuffer room(int bytes) {
+  private ByteBuffer bufferWithSpace(int bytes) {
     if (out.remaining() < bytes) {
       makeSpace(bytes);
     }
@@ -176,19 +176,19 @@ final class ResponseWriter implements Writable {
       out = larger.bytes();
     }
     if (out.remaining() < bytes) {
-      stream();
+      flushUnchecked();
     }
   }
 
   private Slab takeSlab(int bytes) {
     try {
-      return pool.take(bytes);
+      return pool.acquire(bytes);
     } catch (NoMemoryException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void stream(ByteBuffer... more) {
+  private void flushUnchecked(ByteBuffer... more) {
     try {
       flushWith(more);
     } catch (IOException e) {
@@ -198,44 +198,44 @@ final class ResponseWriter implements Writable {
 
   @Override
   public void writeByte(byte value) {
-    room(Byte.BYTES).put(value);
+    bufferWithSpace(Byte.BYTES).put(value);
   }
 
   @Override
   public void writeShort(short value) {
-    room(Short.BYTES).putShort(value);
+    bufferWithSpace(Short.BYTES).putShort(value);
   }
 
   @Override
   public void writeInt(int value) {
-    room(Integer.BYTES).putInt(value);
+    bufferWithSpace(Integer.BYTES).putInt(value);
   }
 
   @Override
   public void writeLong(long value) {
-    room(Long.BYTES).putLong(value);
+    bufferWithSpace(Long.BYTES).putLong(value);
   }
 
   @Override
   public void writeDouble(double value) {
-    room(Double.BYTES).putDouble(value);
+    bufferWithSpace(Double.BYTES).putDouble(value);
   }
 
   @Override
   public void writeByteArray(byte[] bytes) {
     if (bytes.length <= BUFFER_BYTES) {
-      room(bytes.length).put(bytes);
+      bufferWithSpace(bytes.length).put(bytes);
     } else {
-      stream(ByteBuffer.wrap(bytes));
+      flushUnchecked(ByteBuffer.wrap(bytes));
     }
   }
 
   @Override
   public void writeByteBuffer(ByteBuffer bytes) {
     if (bytes.remaining() <= BUFFER_BYTES) {
-      room(bytes.remaining()).put(bytes.duplicate());
+      bufferWithSpace(bytes.remaining()).put(bytes.duplicate());
     } else {
-      stream(bytes.duplicate());
+      flushUnchecked(bytes.duplicate());
     }
   }
 
@@ -291,7 +291,7 @@ final class ResponseWriter implements Writable {
    * copy, even at 60 KB.
    */
   private void copy(FileRegion region) throws IOException {
-    ByteBuffer target = room(region.length());
+    ByteBuffer target = bufferWithSpace(region.length());
     int limit = target.limit();
     int end = target.position() + region.length();
     target.limit(end);
@@ -305,13 +305,13 @@ final class ResponseWriter implements Writable {
   }
 
   private void transfer(FileRegion region) throws IOException {
-    stream();
+    flushUnchecked();
     release();
     int step;
     for (int done = 0; done < region.length(); done += step) {
       step = Math.min(FILE_STEP_BYTES, region.length() - done);
       connection.write(region.file(), region.position() + done, step);
-      moved(step);
+      recordWrite(step);
     }
   }
 }

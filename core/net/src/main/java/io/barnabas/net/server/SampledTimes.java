@@ -82,7 +82,7 @@ final class SampledTimes {
     }
 
     /** Called once the connection has taken the response's last byte. */
-    void sent() {
+    void recordSent() {
       long sentNanos = clock.nanoTime() - beganNanos;
       kind.add(queuedNanos, sentNanos);
       if (ofApi != kind) {
@@ -97,17 +97,18 @@ final class SampledTimes {
    * @param readyNanos when the handler gave the response
    * @param queuedNanos how long the request waited before it was parsed
    */
-  @Nullable Sample begin(ApiKeys api, boolean isOfFollower, long readyNanos, long queuedNanos) {
-    Kind kind = api != ApiKeys.FETCH ? of(api) : isOfFollower ? ofFollowers : ofConsumers;
+  @Nullable Sample beginSampleIfDue(
+      ApiKeys api, boolean isOfFollower, long readyNanos, long queuedNanos) {
+    Kind kind = api != ApiKeys.FETCH ? metricsOf(api) : isOfFollower ? ofFollowers : ofConsumers;
     long dueNanos = kind.dueNanos;
     if (dueNanos != AT_ONCE && readyNanos - dueNanos < 0) {
       return null;
     }
     kind.dueNanos = readyNanos + PAUSE_NANOS;
-    return new Sample(world.clock(), kind, of(api), queuedNanos);
+    return new Sample(world.clock(), kind, metricsOf(api), queuedNanos);
   }
 
-  private Kind of(ApiKeys api) {
+  private Kind metricsOf(ApiKeys api) {
     Kind known = byApi.get(api.id);
     if (known == null) {
       // Two threads may both create this object. That is harmless, because both refer to the same

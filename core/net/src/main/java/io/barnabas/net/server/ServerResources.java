@@ -28,7 +28,7 @@ record ServerResources(
     LongTokenChecks longTokens,
     FailedAuthenticationDelay refusals,
     FailedHandshakes failedHandshakes,
-    ConnectionSlots places,
+    ConnectionSlots slots,
     Admission admission,
     RequestCounters counters,
     ClientTable clients,

@@ -14,26 +14,34 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 record Session(
     Client client,
     ResponseQueue responses,
-    ReadPauses holds,
+    ReadPauses readPauses,
     ProduceBurst burst,
     Admission admission,
     RequestCounters counters) {
 
   /** Returns a copy of this session whose client has the given authenticated principal. */
-  Session as(KafkaPrincipal principal) {
-    return new Session(client.as(principal), responses, holds, burst, admission, counters);
+  Session withPrincipal(KafkaPrincipal principal) {
+    return new Session(
+        client.withPrincipal(principal), responses, readPauses, burst, admission, counters);
   }
 
   /**
    * Returns a copy of this session whose client has the browser address from the client id, if that
    * id is the web console's.
    */
-  Session named(String clientId) {
-    return new Session(client.named(clientId), responses, holds, burst, admission, counters);
+  Session withBrowserFromClientId(String clientId) {
+    return new Session(
+        client.withBrowserFromClientId(clientId),
+        responses,
+        readPauses,
+        burst,
+        admission,
+        counters);
   }
 
   /** Returns a copy of this session whose client has the given library name and version. */
-  Session with(ClientSoftware software) {
-    return new Session(client.with(software), responses, holds, burst, admission, counters);
+  Session withSoftware(ClientSoftware software) {
+    return new Session(
+        client.withSoftware(software), responses, readPauses, burst, admission, counters);
   }
 }

@@ -99,11 +99,11 @@ final class ExpiryCheck {
   private static List<X509Certificate> certificates(TlsEngines inUse) {
     List<X509Certificate> all = new ArrayList<>();
     try {
-      KeyStore keys = inUse.keys();
+      KeyStore keys = inUse.keyStore();
       for (String alias : aliases(keys)) {
         if (keys.isKeyEntry(alias) && keys.getCertificate(alias) instanceof X509Certificate) {
           List.of(keys.getCertificateChain(alias)).forEach(it -> all.add((X509Certificate) it));
-          issuer(all.getLast(), inUse.trusted()).ifPresent(all::add);
+          issuer(all.getLast(), inUse.trustStore()).ifPresent(all::add);
         }
       }
     } catch (KeyStoreException e) {

@@ -42,10 +42,10 @@ final class Handshake {
     all.begin(stream, limitNanos);
     boolean inTime = false;
     try {
-      toTheEnd();
+      exchangePacketsUntilFinished();
       inTime = all.end(stream);
     } catch (SSLException e) {
-      sayWhy();
+      sendFailureAlert();
       if (all.end(stream)) {
         throw new TlsException("no TLS with it: " + reason(e), e, reader.beganWithZero());
       }
@@ -80,7 +80,7 @@ final class Handshake {
     return String.valueOf(failure.getMessage());
   }
 
-  private void toTheEnd() throws IOException {
+  private void exchangePacketsUntilFinished() throws IOException {
     engine.beginHandshake();
     while (true) {
       switch (engine.getHandshakeStatus()) {
@@ -109,8 +109,8 @@ final class Handshake {
   }
 
   private void receive() throws IOException {
-    if (!reader.takeHandshake()) {
-      if (reader.isUntouched()) {
+    if (!reader.readHandshakePacket()) {
+      if (reader.hasReceivedNothing()) {
         throw new SocketException("it has said nothing");
       }
       throw new SSLException("it ended the connection within the handshake");
@@ -118,7 +118,7 @@ final class Handshake {
   }
 
   private void send() throws IOException {
-    ByteBuffer packet = packets.take(engine.getSession().getPacketBufferSize());
+    ByteBuffer packet = packets.acquire(engine.getSession().getPacketBufferSize());
     try {
       switch (engine.wrap(ByteBuffer.allocate(0), packet).getStatus()) {
         case OK, CLOSED -> stream.write(packet.flip());
@@ -126,7 +126,7 @@ final class Handshake {
             throw new SSLException("a packet of the handshake is too large");
       }
     } finally {
-      packets.give(packet);
+      packets.release(packet);
     }
   }
 
@@ -134,7 +134,7 @@ final class Handshake {
    * Tries to send the peer the TLS alert that says why the handshake failed, within the handshake's
    * time limit.
    */
-  private void sayWhy() {
+  private void sendFailureAlert() {
     try {
       if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
         send();

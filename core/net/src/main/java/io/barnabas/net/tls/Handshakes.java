@@ -22,6 +22,7 @@ final class Handshakes {
 
   /**
    * Creates an empty registry of TLS handshakes.
+   *
    * @param limit the maximum number of concurrent handshakes, at least 1
    */
   Handshakes(World world, int limit) {
@@ -38,10 +39,10 @@ final class Handshakes {
     // Registered before the timer is set, as the timer may fire at once and must find the
     // handshake.
     Connection oldest = add(stream);
-    Clock.Timer timer = world.clock().schedule(limitNanos, () -> giveUp(stream));
+    Clock.Timer timer = world.clock().schedule(limitNanos, () -> abortHandshake(stream));
     lock.runLocked(() -> underWay.replace(stream, timer));
     if (oldest != null) {
-      giveUp(oldest);
+      abortHandshake(oldest);
     }
   }
 
@@ -56,21 +57,22 @@ final class Handshakes {
     }
   }
 
-  private void giveUp(Connection stream) {
-    if (forget(stream)) {
+  private void abortHandshake(Connection stream) {
+    if (unregister(stream)) {
       stream.close();
     }
   }
 
   /**
    * Unregisters a handshake that has ended, and cancels its timer.
+   *
    * @return false if it was already unregistered, for example after a timeout
    */
   boolean end(Connection stream) {
-    return forget(stream);
+    return unregister(stream);
   }
 
-  private boolean forget(Connection stream) {
+  private boolean unregister(Connection stream) {
     Clock.Timer timer;
     lock.lock();
     try {

@@ -29,7 +29,7 @@ final class PacketReader {
   private ByteBuffer packets = NOTHING;
 
   /** Decrypted bytes that no caller has read yet, from the position to the limit. */
-  private ByteBuffer opened = NOTHING;
+  private ByteBuffer decrypted = NOTHING;
 
   /**
    * The number of bytes of the last socket read, or of the last packet if that is longer. It
@@ -46,7 +46,7 @@ final class PacketReader {
   }
 
   /** Whether no byte has ever arrived. */
-  boolean isUntouched() {
+  boolean hasReceivedNothing() {
     return untouched;
   }
 
@@ -60,7 +60,7 @@ final class PacketReader {
    *
    * @return false if the peer has closed the connection
    */
-  boolean takeHandshake() throws IOException {
+  boolean readHandshakePacket() throws IOException {
     while (true) {
       if (packets.remaining() >= Integer.BYTES
           && ProxyProtocol.beginsWith(packets.getInt(packets.position()))) {
@@ -89,14 +89,14 @@ final class PacketReader {
    */
   int read(ByteBuffer target) throws IOException {
     int begin = target.position();
-    take(target);
+    copyDecryptedBytes(target);
     while (target.hasRemaining()) {
-      int length = lengthOfNext();
+      int length = nextPacketLength();
       if (length > 0) {
-        if (!open(length, target)) {
+        if (!decryptPacket(length, target)) {
           break;
         }
-        take(target);
+        copyDecryptedBytes(target);
       } else if (target.position() > begin) {
         return target.position() - begin;
       } else if (!fill(-length)) {
@@ -107,13 +107,13 @@ final class PacketReader {
     return count > 0 || !target.hasRemaining() ? count : -1;
   }
 
-  private void take(ByteBuffer target) {
-    int bytes = Math.min(opened.remaining(), target.remaining());
+  private void copyDecryptedBytes(ByteBuffer target) {
+    int bytes = Math.min(decrypted.remaining(), target.remaining());
     if (bytes > 0) {
-      target.put(opened.slice(opened.position(), bytes));
-      opened.position(opened.position() + bytes);
-      if (!opened.hasRemaining()) {
-        opened = NOTHING;
+      target.put(decrypted.slice(decrypted.position(), bytes));
+      decrypted.position(decrypted.position() + bytes);
+      if (!decrypted.hasRemaining()) {
+        decrypted = NOTHING;
       }
     }
   }
@@ -122,7 +122,7 @@ final class PacketReader {
    * Returns the length of the next TLS packet if all of it has arrived. Otherwise returns the
    * buffer size that the packet needs, negated.
    */
-  private int lengthOfNext() throws TlsException {
+  private int nextPacketLength() throws TlsException {
     if (packets.remaining() < HEAD_BYTES) {
       return -SMALL_BYTES;
     }
@@ -137,7 +137,7 @@ final class PacketReader {
    * Decrypts the next packet, directly into the target if that has space. Returns false if the peer
    * has ended TLS.
    */
-  private boolean open(int length, ByteBuffer target) throws IOException {
+  private boolean decryptPacket(int length, ByteBuffer target) throws IOException {
     lastBytes = Math.max(lastBytes, length);
     boolean fits = target.remaining() >= length;
     ByteBuffer into = fits ? target : ByteBuffer.allocate(length);
@@ -148,11 +148,11 @@ final class PacketReader {
       throw new TlsException("no more TLS with it: " + e.getMessage(), e);
     }
     if (!fits && into.position() > 0) {
-      opened = into.flip();
+      decrypted = into.flip();
     }
     return switch (result.getStatus()) {
       case OK -> {
-        refuseAnotherHandshake(result.getHandshakeStatus());
+        rejectRenegotiation(result.getHandshakeStatus());
         Handshake.runTasks(engine);
         yield true;
       }
@@ -166,7 +166,7 @@ final class PacketReader {
    * Refuses a renegotiation. TLS 1.3 has none; its later handshake messages only change keys or
    * issue tickets.
    */
-  private void refuseAnotherHandshake(HandshakeStatus status) throws TlsException {
+  private void rejectRenegotiation(HandshakeStatus status) throws TlsException {
     boolean quiet = status == HandshakeStatus.NOT_HANDSHAKING || status == HandshakeStatus.FINISHED;
     if (!quiet && !NEWEST.equals(engine.getSession().getProtocol())) {
       throw new TlsException("it wants to negotiate again, which is refused");
@@ -176,13 +176,14 @@ final class PacketReader {
   /**
    * Reads more encrypted bytes from the socket into the packet buffer. Returns false at the end of
    * the stream.
+   *
    * @param room the smallest capacity that the buffer must have
    */
   private boolean fill(int room) throws IOException {
     if (!packets.hasRemaining() && lastBytes <= SMALL_BYTES) {
-      packets = sized(Math.max(room, SMALL_BYTES));
+      packets = resizedBuffer(Math.max(room, SMALL_BYTES));
     } else if (packets.capacity() < room || packets.remaining() == packets.capacity()) {
-      packets = sized(Math.max(room, engine.getSession().getPacketBufferSize()));
+      packets = resizedBuffer(Math.max(room, engine.getSession().getPacketBufferSize()));
     }
     packets.compact();
     try {
@@ -199,7 +200,7 @@ final class PacketReader {
    * Returns a buffer of the given capacity with the received bytes that are not decrypted yet.
    * Reuses the current buffer if it has that capacity.
    */
-  private ByteBuffer sized(int capacity) {
+  private ByteBuffer resizedBuffer(int capacity) {
     return packets.capacity() == capacity
         ? packets
         : ByteBuffer.allocate(capacity).put(packets).flip();

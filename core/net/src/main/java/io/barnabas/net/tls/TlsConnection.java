@@ -18,9 +18,9 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
  * A TLS connection over another connection. The first read or write runs the handshake, unless
- * {@link #settle} has. It holds a small buffer while nothing arrives, and one packet while it
- * sends. Files are read into that packet, because the kernel cannot encrypt them. Closing sends no
- * TLS goodbye: the protocol above marks the end of each message itself.
+ * {@link #ensureHandshake} has. It holds a small buffer while nothing arrives, and one packet while
+ * it sends. Files are read into that packet, because the kernel cannot encrypt them. Closing sends
+ * no TLS goodbye: the protocol above marks the end of each message itself.
  */
 public final class TlsConnection extends ForwardingConnection {
   private static final int MAX_PLAIN_BYTES = 16 * 1024;
@@ -30,9 +30,9 @@ public final class TlsConnection extends ForwardingConnection {
   private final Handshake handshake;
   private final PacketReader reader;
   private final TlsPacketBuffers packets;
-  private final ReentrantLock settling = new ReentrantLock();
+  private final ReentrantLock handshakeLock = new ReentrantLock();
   private final ReentrantLock writing = new ReentrantLock();
-  private volatile boolean settled;
+  private volatile boolean isHandshakeDone;
 
   TlsConnection(
       Connection stream,
@@ -54,18 +54,18 @@ public final class TlsConnection extends ForwardingConnection {
    *
    * @throws TlsException if the handshake fails or takes too long
    */
-  public void settle() throws IOException {
-    if (settled) {
+  public void ensureHandshake() throws IOException {
+    if (isHandshakeDone) {
       return;
     }
-    settling.lock();
+    handshakeLock.lock();
     try {
-      if (!settled) {
+      if (!isHandshakeDone) {
         handshake.run();
-        settled = true;
+        isHandshakeDone = true;
       }
     } finally {
-      settling.unlock();
+      handshakeLock.unlock();
     }
   }
 
@@ -110,13 +110,13 @@ public final class TlsConnection extends ForwardingConnection {
 
   @Override
   public int read(ByteBuffer target) throws IOException {
-    settle();
+    ensureHandshake();
     return reader.read(target);
   }
 
   @Override
   public void write(ByteBuffer... sources) throws IOException {
-    settle();
+    ensureHandshake();
     writing.lock();
     try {
       send(sources);
@@ -127,9 +127,9 @@ public final class TlsConnection extends ForwardingConnection {
 
   @Override
   public void write(DiskFile file, long position, long count) throws IOException {
-    settle();
-    ByteBuffer piece = packets.take(MAX_PLAIN_BYTES);
-    ByteBuffer packet = packets.take(engine.getSession().getPacketBufferSize());
+    ensureHandshake();
+    ByteBuffer piece = packets.acquire(MAX_PLAIN_BYTES);
+    ByteBuffer packet = packets.acquire(engine.getSession().getPacketBufferSize());
     writing.lock();
     try {
       for (long done = 0; done < count; ) {
@@ -140,33 +140,34 @@ public final class TlsConnection extends ForwardingConnection {
         // With TLS 1.3 the JDK encrypts 17 bytes less than a packet may carry. The next piece
         // begins with those bytes, because a separate packet for them would double the number of
         // writes.
-        sendSome(new ByteBuffer[] {piece.flip()}, 0, packet.clear());
+        sendOnePacket(new ByteBuffer[] {piece.flip()}, 0, packet.clear());
         done += piece.position();
       }
     } finally {
       writing.unlock();
-      packets.give(piece);
-      packets.give(packet);
+      packets.release(piece);
+      packets.release(packet);
     }
   }
 
   private void send(ByteBuffer... sources) throws IOException {
-    ByteBuffer packet = packets.take(engine.getSession().getPacketBufferSize());
+    ByteBuffer packet = packets.acquire(engine.getSession().getPacketBufferSize());
     try {
       int first = 0;
       while (first < sources.length) {
         if (sources[first].hasRemaining()) {
-          sendSome(sources, first, packet.clear());
+          sendOnePacket(sources, first, packet.clear());
         } else {
           first++;
         }
       }
     } finally {
-      packets.give(packet);
+      packets.release(packet);
     }
   }
 
-  private void sendSome(ByteBuffer[] sources, int first, ByteBuffer packet) throws IOException {
+  private void sendOnePacket(ByteBuffer[] sources, int first, ByteBuffer packet)
+      throws IOException {
     switch (engine.wrap(sources, first, sources.length - first, packet).getStatus()) {
       case OK -> {
         Handshake.runTasks(engine);

@@ -19,17 +19,18 @@ public final class TlsEngines {
 
   private final DefaultSslEngineFactory factory;
   private final TlsSettings settings;
-  private final SslPrincipalMapper names;
+  private final SslPrincipalMapper principalMapper;
 
   private TlsEngines(DefaultSslEngineFactory factory, TlsSettings settings) {
     this.factory = factory;
     this.settings = settings;
-    names = SslPrincipalMapper.fromRules(settings.nameRules());
+    principalMapper = SslPrincipalMapper.fromRules(settings.principalMappingRules());
   }
 
   /**
    * Loads the key store and trust store that the settings name, and checks that each private key
    * matches its certificate.
+   *
    * @throws TlsException if a file cannot be used; the message names the listener
    */
   public static TlsEngines load(TlsSettings settings) throws TlsException {
@@ -72,7 +73,7 @@ public final class TlsEngines {
   }
 
   /** Creates the server-side TLS engine for a connection that this node has accepted. */
-  SSLEngine server(String host, int port) {
+  SSLEngine createServerEngine(String host, int port) {
     return factory.createServerSslEngine(host, port);
   }
 
@@ -80,20 +81,20 @@ public final class TlsEngines {
    * Creates the client-side TLS engine for a connection to another node, whose certificate must
    * match the host.
    */
-  SSLEngine client(String host, int port) {
-    return factory.createClientSslEngine(host, port, settings.identification());
+  SSLEngine createClientEngine(String host, int port) {
+    return factory.createClientSslEngine(host, port, settings.endpointIdentificationAlgorithm());
   }
 
   /** Returns the mapper that derives a user name from the distinguished name in a certificate. */
-  SslPrincipalMapper names() {
-    return names;
+  SslPrincipalMapper principalMapper() {
+    return principalMapper;
   }
 
-  public KeyStore keys() {
+  public KeyStore keyStore() {
     return factory.keystore();
   }
 
-  public KeyStore trusted() {
+  public KeyStore trustStore() {
     return factory.truststore();
   }
 }

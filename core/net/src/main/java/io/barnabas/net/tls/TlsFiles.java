@@ -25,9 +25,10 @@ public final class TlsFiles {
   public interface Use {
     /**
      * Makes the listener use the reloaded keys and certificates for new connections.
+     *
      * @throws TlsException if they cannot be used; nothing has changed then
      */
-    void of(TlsEngines renewed) throws TlsException;
+    void install(TlsEngines renewed) throws TlsException;
   }
 
   /** Starts from the keys and certificates that the listener currently uses. */
@@ -39,7 +40,7 @@ public final class TlsFiles {
    * Reloads the key store and trust store if their files have changed, and passes them to the
    * callback if they are valid. Otherwise logs the error once, and the old ones stay in use.
    */
-  public void renew(TaskBoard tasks, Use use) {
+  public void reloadIfChanged(TaskBoard tasks, Use use) {
     TaskStatus status = tasks.of(NetworkDeclarations.CERTIFICATES);
     String listener = inUse.settings().listener();
     if (!inUse.isOutdated()) {
@@ -48,7 +49,7 @@ public final class TlsFiles {
     }
     try {
       TlsEngines renewed = TlsEngines.load(inUse.settings());
-      use.of(renewed);
+      use.install(renewed);
       inUse = renewed;
       unusable = "";
       status.succeeded(listener);

@@ -59,12 +59,15 @@ public final class TlsNetwork implements Network {
    * Reads the files with keys and certificates again if they have changed. New connections use them
    * if they are valid. For one thread at a time; waits for the disk.
    */
-  public void renew() {
-    files.renew(world.tasks(), renewed -> engines = renewed);
+  public void reloadCertificatesIfChanged() {
+    files.reloadIfChanged(world.tasks(), renewed -> engines = renewed);
     checkExpiry();
   }
 
-  /** Publishes when the certificates in use expire. For the thread that calls {@link #renew}. */
+  /**
+   * Publishes when the certificates in use expire. For the thread that calls {@link
+   * #reloadCertificatesIfChanged}.
+   */
   public void checkExpiry() {
     expiry.run(engines);
   }
@@ -90,17 +93,18 @@ public final class TlsNetwork implements Network {
     Connection stream = world.network().connect(remote, timeoutNanos);
     long leftNanos = Math.max(0, timeoutNanos - (world.clock().nanoTime() - begin));
     TlsEngines current = engines;
-    SSLEngine engine = current.client(remote.getHostString(), remote.getPort());
+    SSLEngine engine = current.createClientEngine(remote.getHostString(), remote.getPort());
     TlsConnection connection =
-        new TlsConnection(stream, engine, current.names(), packets, opening, leftNanos);
+        new TlsConnection(stream, engine, current.principalMapper(), packets, opening, leftNanos);
     String address = remote.getHostString() + ":" + remote.getPort();
     boolean settled = false;
     try {
-      connection.settle();
+      connection.ensureHandshake();
       settled = true;
       failures.remove(address);
     } catch (TlsException e) {
-      tell(address, Printable.line(String.valueOf(e.getMessage()), MAX_REASON_CHARACTERS));
+      logFailureOnce(
+          address, Printable.line(String.valueOf(e.getMessage()), MAX_REASON_CHARACTERS));
       throw e;
     } finally {
       if (!settled) {
@@ -114,7 +118,7 @@ public final class TlsNetwork implements Network {
    * Logs a failed TLS handshake with an address unless the reason is the same as last time, because
    * callers retry continually.
    */
-  private void tell(String address, String why) {
+  private void logFailureOnce(String address, String why) {
     if (failures.size() >= MAX_ADDRESSES) {
       failures.clear();
     }
@@ -127,13 +131,13 @@ public final class TlsNetwork implements Network {
    * Wraps an accepted connection in the server's side of TLS. The handshake runs later, at the
    * first read or write.
    */
-  public TlsConnection accepted(Connection stream) {
+  public TlsConnection wrapAcceptedConnection(Connection stream) {
     InetSocketAddress remote = stream.remoteAddress();
     TlsEngines current = engines;
     return new TlsConnection(
         stream,
-        current.server(remote.getHostString(), remote.getPort()),
-        current.names(),
+        current.createServerEngine(remote.getHostString(), remote.getPort()),
+        current.principalMapper(),
         packets,
         accepting,
         ACCEPTED_LIMIT_NANOS);
@@ -147,7 +151,7 @@ public final class TlsNetwork implements Network {
 
     @Override
     public Connection accept() throws IOException {
-      return network.accepted(listener.accept());
+      return network.wrapAcceptedConnection(listener.accept());
     }
 
     @Override

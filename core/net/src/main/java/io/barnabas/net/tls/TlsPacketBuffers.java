@@ -20,8 +20,8 @@ final class TlsPacketBuffers {
   private final ReentrantLock lock = new ReentrantLock();
   private final Deque<ByteBuffer> spare = new ArrayDeque<>();
 
-  /** Takes an empty buffer on the heap. The caller gives it back with {@link #give}. */
-  ByteBuffer take(int bytes) {
+  /** Takes an empty buffer on the heap. The caller gives it back with {@link #release}. */
+  ByteBuffer acquire(int bytes) {
     ByteBuffer found = spare();
     return found == null || found.capacity() < bytes ? ByteBuffer.allocate(bytes) : found.clear();
   }
@@ -35,7 +35,7 @@ final class TlsPacketBuffers {
     }
   }
 
-  void give(ByteBuffer packet) {
+  void release(ByteBuffer packet) {
     lock.lock();
     try {
       if (spare.size() < MAX_SPARE) {

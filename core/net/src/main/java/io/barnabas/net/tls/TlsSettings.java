@@ -17,12 +17,12 @@ public record TlsSettings(String listener, Map<String, Object> configs) {
   }
 
   /** How a peer's certificate is compared with its host name when this node connects to it. */
-  public String identification() {
+  public String endpointIdentificationAlgorithm() {
     return String.valueOf(configs.getOrDefault("ssl.endpoint.identification.algorithm", ""));
   }
 
   /** How a user's name is made from the name in a certificate. */
-  public String nameRules() {
+  public String principalMappingRules() {
     return String.valueOf(configs.getOrDefault("ssl.principal.mapping.rules", "DEFAULT"));
   }
 

@@ -58,13 +58,13 @@ class ClientTableTest {
   }
 
   private TrackedClient send(ConnectionTracker connection, String clientId, ApiKeys api) {
-    return connection.received(client("alice", "a"), clientId, api, clock.nanoTime());
+    return connection.recordRequest(client("alice", "a"), clientId, api, clock.nanoTime());
   }
 
   private void visit(String user, String host, String clientId) {
     nowMs++;
-    ConnectionTracker connection = table.track();
-    connection.received(client(user, host), clientId, ApiKeys.PRODUCE, clock.nanoTime());
+    ConnectionTracker connection = table.newConnectionTracker();
+    connection.recordRequest(client(user, host), clientId, ApiKeys.PRODUCE, clock.nanoTime());
     connection.close();
   }
 
@@ -80,8 +80,8 @@ class ClientTableTest {
 
   @Test
   void aClientOutlivesItsConnectionsByAnHour() {
-    ConnectionTracker first = table.track();
-    ConnectionTracker second = table.track();
+    ConnectionTracker first = table.newConnectionTracker();
+    ConnectionTracker second = table.newConnectionTracker();
     send(first, "app", ApiKeys.METADATA);
     assertThat(only().onlyBootstrapped()).isTrue();
     send(second, "app", ApiKeys.PRODUCE);
@@ -101,13 +101,13 @@ class ClientTableTest {
 
   @Test
   void ratesFallToZeroButTimesAndOffsetsStay() {
-    ConnectionTracker connection = table.track();
+    ConnectionTracker connection = table.newConnectionTracker();
     for (int i = 0; i < 1_000; i++) {
       TrackedClient row = send(connection, "app", ApiKeys.PRODUCE);
-      row.produced("in", 100);
-      row.fetched("out", 3, i, 50, false);
-      row.waited(1, 3);
-      row.responded(ApiKeys.PRODUCE, 1_000_000, 8_000_000, 0, 0);
+      row.recordProduce("in", 100);
+      row.recordFetch("out", 3, i, 50, false);
+      row.recordWriteWait(1, 3);
+      row.recordResponse(ApiKeys.PRODUCE, 1_000_000, 8_000_000, 0, 0);
       nowMs += 100;
     }
     assertThat(only().rates().requestsPerSecond()).isCloseTo(10, within(0.1));
@@ -127,7 +127,7 @@ class ClientTableTest {
   void aFloodOfClientIdsDisplacesOnlyItsOwnHostsClosedClients() {
     visit("bob", "a", "other-user");
     visit("alice", "b", "other-host");
-    send(table.track(), "still-open", ApiKeys.PRODUCE);
+    send(table.newConnectionTracker(), "still-open", ApiKeys.PRODUCE);
     for (int i = 0; i < 5_000; i++) {
       visit("alice", "a", i + "x".repeat(30_000));
     }
@@ -151,11 +151,11 @@ class ClientTableTest {
 
   @Test
   void anEvictedClientWithAConnectionReturns() {
-    ConnectionTracker quiet = table.track();
+    ConnectionTracker quiet = table.newConnectionTracker();
     send(quiet, "quiet", ApiKeys.PRODUCE);
     for (int i = 0; i < 500; i++) {
       nowMs++;
-      send(table.track(), "open-" + i, ApiKeys.PRODUCE);
+      send(table.newConnectionTracker(), "open-" + i, ApiKeys.PRODUCE);
     }
     send(quiet, "quiet", ApiKeys.PRODUCE);
     assertThat(ids()).doesNotContain("quiet");
@@ -166,14 +166,14 @@ class ClientTableTest {
 
   @Test
   void topicsAndRefusalsOfOneClientAreBounded() {
-    ConnectionTracker connection = table.track();
+    ConnectionTracker connection = table.newConnectionTracker();
     TrackedClient row = send(connection, "app", ApiKeys.FETCH);
     for (int i = 0; i < 10_000; i++) {
-      row.fetched("topic-" + i, i % 100, 0, 1, true);
-      row.refused(
+      row.recordFetch("topic-" + i, i % 100, 0, 1, true);
+      row.recordRefusal(
           RefusedRequest.of(ApiKeys.FETCH, Errors.OFFSET_OUT_OF_RANGE)
-              .on(Optional.of("topic-" + i / 2), 0)
-              .saying("x".repeat(10_000)));
+              .withResource(Optional.of("topic-" + i / 2), 0)
+              .withMessage("x".repeat(10_000)));
     }
     assertThat(only().isIncomplete()).isTrue();
     assertThat(Json.bytesOf(only()).length).isLessThan(MAX_BYTES / 8);
@@ -181,19 +181,21 @@ class ClientTableTest {
     assertThat(only().refusals().getFirst().topic()).contains("topic-4999");
 
     nowMs += 60_000;
-    send(connection, "app", ApiKeys.FETCH).fetched("new", 50, 0, 1, true);
+    send(connection, "app", ApiKeys.FETCH).recordFetch("new", 50, 0, 1, true);
     assertThat(only().fetched()).extracting(TopicTraffic::topic).contains("new");
   }
 
   @Test
   void aFloodOfFailuresDisplacesNeitherClientsNorOtherFailures() {
     visit("alice", "a", "app");
-    table.track().failed(client("", "b"), Cause.AUTHENTICATION_FAILED, "other host");
-    table.track().failed(client("", "a"), Cause.TLS_FAILED, "other cause");
+    table
+        .newConnectionTracker()
+        .recordFailure(client("", "b"), Cause.AUTHENTICATION_FAILED, "other host");
+    table.newConnectionTracker().recordFailure(client("", "a"), Cause.TLS_FAILED, "other cause");
     for (int i = 0; i < 5_000; i++) {
-      ConnectionTracker connection = table.track();
-      connection.receivedEarly("flood-" + i);
-      connection.failed(client("", "a"), Cause.AUTHENTICATION_FAILED, "flood");
+      ConnectionTracker connection = table.newConnectionTracker();
+      connection.recordUnauthenticatedRequest("flood-" + i);
+      connection.recordFailure(client("", "a"), Cause.AUTHENTICATION_FAILED, "flood");
     }
     assertThat(ids()).containsExactly("app");
     assertThat(table.failedConnections())

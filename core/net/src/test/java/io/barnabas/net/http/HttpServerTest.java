@@ -60,9 +60,9 @@ class HttpServerTest {
       case "/echo" -> echo(request, reply);
       case "/open" -> {
         reply.keepAlive();
-        reply.text(Reply.OK, "a".repeat(10_000));
+        reply.sendText(Reply.OK, "a".repeat(10_000));
       }
-      default -> reply.text(Reply.OK, "It is " + path);
+      default -> reply.sendText(Reply.OK, "It is " + path);
     }
   }
 
@@ -74,17 +74,17 @@ class HttpServerTest {
             target.write(UTF_8.encode(part));
           }
         };
-    if (!workers.run(owner, reply, () -> reply.parts("text/plain", body))) {
-      reply.text(Reply.UNAVAILABLE, "busy");
+    if (!workers.run(owner, reply, () -> reply.sendChunked("text/plain", body))) {
+      reply.sendText(Reply.UNAVAILABLE, "busy");
     }
   }
 
   private static void echo(Request request, Reply reply) throws IOException {
     reply.keepAlive();
     try {
-      reply.whole(Reply.OK, "text/plain", request.body(MAX_BODY_BYTES));
+      reply.sendWhole(Reply.OK, "text/plain", request.body(MAX_BODY_BYTES));
     } catch (BadBodyException e) {
-      reply.text(e.isTooLong() ? 413 : 400, "");
+      reply.sendText(e.isTooLong() ? 413 : 400, "");
     }
   }
 

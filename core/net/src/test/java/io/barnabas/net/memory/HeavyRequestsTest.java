@@ -24,8 +24,9 @@ class HeavyRequestsTest {
     RunEnd end =
         world.run(() -> {
           HeavyRequests heavy = new HeavyRequests(world);
-          HeavyRequests.Share ofStranger = heavy.take(longRequest(ApiKeys.SASL_AUTHENTICATE));
-          heavy.take(longRequest(ApiKeys.METADATA)).close();
+          HeavyRequests.Share ofStranger =
+              heavy.reserveHeap(longRequest(ApiKeys.SASL_AUTHENTICATE));
+          heavy.reserveHeap(longRequest(ApiKeys.METADATA)).close();
           ofStranger.close();
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -39,15 +40,15 @@ class HeavyRequestsTest {
     RunEnd end =
         world.run(() -> {
           HeavyRequests heavy = new HeavyRequests(world);
-          try (HeavyRequests.Share share = heavy.take(frame)) {
+          try (HeavyRequests.Share share = heavy.reserveHeap(frame)) {
             assertThat(share.maxHeapBytes()).isEqualTo(8_000_000).isEqualTo(heap.usedBytes());
-            share.unparsed().run();
+            share.onParseFailure().run();
             assertThat(heap.refusals()).as("too long for any node of this size").isZero();
           }
           Heaps.exhaust(world.heap());
-          try (HeavyRequests.Share share = heavy.take(frame)) {
+          try (HeavyRequests.Share share = heavy.reserveHeap(frame)) {
             assertThat(share.maxHeapBytes()).isEqualTo(2_000_000);
-            share.unparsed().run();
+            share.onParseFailure().run();
             assertThat(heap.refusals()).isOne();
           }
           assertThat(heap.usedBytes()).isZero();

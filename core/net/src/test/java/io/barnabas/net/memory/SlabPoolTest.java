@@ -36,9 +36,9 @@ class SlabPoolTest {
   private static List<Slab> use(SlabPool pool, int count, int bytes) throws NoMemoryException {
     List<Slab> taken = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      taken.add(pool.take(bytes));
+      taken.add(pool.acquire(bytes));
     }
-    taken.forEach(pool::give);
+    taken.forEach(pool::release);
     return taken;
   }
 }

@@ -18,8 +18,8 @@ class WaitingMemoryTest {
   private final List<String> evicted = new ArrayList<>();
 
   private WaitingMemory.Account holding(String name, long bytes) {
-    WaitingMemory.Account account = memory.open(() -> evicted.add(name));
-    account.hold(bytes);
+    WaitingMemory.Account account = memory.openAccount(() -> evicted.add(name));
+    account.addHeldBytes(bytes);
     return account;
   }
 
@@ -28,16 +28,16 @@ class WaitingMemoryTest {
     WaitingMemory.Account busy = holding("busy", 30);
     WaitingMemory.Account stuck = holding("stuck", 30);
     holding("gone", 30).close();
-    busy.hold(-30);
-    busy.hold(30);
+    busy.addHeldBytes(-30);
+    busy.addHeldBytes(30);
     holding("new", 40);
     assertThat(evicted).isEmpty();
 
     holding("newer", 10);
     assertThat(evicted).containsExactly("stuck");
 
-    stuck.hold(-30);
-    busy.hold(1_000);
+    stuck.addHeldBytes(-30);
+    busy.addHeldBytes(1_000);
     assertThat(evicted).containsExactly("stuck", "new", "newer");
   }
 
@@ -45,14 +45,14 @@ class WaitingMemoryTest {
   void queuedRequestsCountAlsoWithoutTheirConnection() {
     WaitingMemory.Account first = holding("first", 0);
     WaitingMemory.Account second = holding("second", 0);
-    first.requests().enqueue("a", 150);
+    first.queuedRequests().enqueue("a", 150);
     first.close();
-    WaitingMemory.Queued requests = second.requests();
+    WaitingMemory.Queued requests = second.queuedRequests();
     assertThat(requests.mayEnqueue()).isFalse();
-    assertThat(second.writes().mayEnqueue()).isTrue();
+    assertThat(second.queuedWrites().mayEnqueue()).isTrue();
 
-    first.requests().dequeue("a");
-    first.requests().dequeue("a");
+    first.queuedRequests().dequeue("a");
+    first.queuedRequests().dequeue("a");
     requests.enqueue("b", 60);
     assertThat(requests.mayEnqueue()).isTrue();
     requests.enqueue("c", 60);

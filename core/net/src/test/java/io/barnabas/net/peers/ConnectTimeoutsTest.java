@@ -104,7 +104,7 @@ class ConnectTimeoutsTest {
 
   private static boolean responds(PeerLine line, InetSocketAddress to) {
     try {
-      var _ = line.ask(to, ApiKeys.METADATA, VERSION, FakePeer.ask("x"), 0);
+      var _ = line.sendAndReceive(to, ApiKeys.METADATA, VERSION, FakePeer.ask("x"), 0);
       return true;
     } catch (IOException e) {
       return false;

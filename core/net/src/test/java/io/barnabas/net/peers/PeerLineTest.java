@@ -80,7 +80,7 @@ class PeerLineTest {
 
   private static String ask(PeerLine line, InetSocketAddress to, String what) throws IOException {
     return ((MetadataResponseData)
-            line.ask(to, ApiKeys.METADATA, VERSION, FakePeer.ask(what), WAIT_MS))
+            line.sendAndReceive(to, ApiKeys.METADATA, VERSION, FakePeer.ask(what), WAIT_MS))
         .clusterId();
   }
 
@@ -120,14 +120,14 @@ class PeerLineTest {
           InetSocketAddress peer = FakePeer.start(world.machine("n1"), longOrShort).address();
           for (int second = 0; second < 20; second++) {
             ask(line, peer, second % 5 == 0 ? "long" : "short");
-            assertThat(line.keptBytes()).isEqualTo(11 * MIB);
+            assertThat(line.bufferCapacityBytes()).isEqualTo(11 * MIB);
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           }
           for (int second = 0; second < 10; second++) {
             ask(line, peer, "short");
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           }
-          assertThat(line.keptBytes()).isLessThan(MIB);
+          assertThat(line.bufferCapacityBytes()).isLessThan(MIB);
           assertThat(ask(line, peer, "short")).isEqualTo("short");
         });
   }
@@ -192,10 +192,10 @@ class PeerLineTest {
                 self.echo(connection, header, asked);
               });
       assertThat(ask(line, peer.address(), "a")).isEqualTo("a");
-      later(50, line::breakIn);
+      later(50, line::abortRequest);
       assertThatThrownBy(() -> ask(line, peer.address(), "b")).isInstanceOf(IOException.class);
       assertThat(ask(line, peer.address(), "c")).isEqualTo("c");
-      line.breakIn();
+      line.abortRequest();
       assertThatThrownBy(() -> ask(line, peer.address(), "d")).isInstanceOf(IOException.class);
       assertThat(ask(line, peer.address(), "e")).isEqualTo("e");
     });
@@ -205,7 +205,7 @@ class PeerLineTest {
   void aRequestThatIsGivenUpBeforeItIsSentLeavesTheConnectionOpen() {
     simulateSlowAuthentications(line -> {
       FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
-      later(50, line::breakIn);
+      later(50, line::abortRequest);
       assertThatThrownBy(() -> ask(line, peer.address(), "a"))
           .hasMessageEndingWith("the request was given up");
       assertThat(ask(line, peer.address(), "b")).isEqualTo("b");
@@ -225,11 +225,11 @@ class PeerLineTest {
                 self.echo(connection, header, asked);
               });
       assertThat(ask(line, peer.address(), "first")).isEqualTo("first");
-      later(1, line::breakIn);
+      later(1, line::abortRequest);
       assertThat(ask(line, peer.address(), "soon")).isEqualTo("soon");
       assertThat(ask(line, peer.address(), "next")).isEqualTo("next");
       assertThat(peer.connections).isEqualTo(1);
-      later(1, line::breakIn);
+      later(1, line::abortRequest);
       assertThatThrownBy(() -> ask(line, peer.address(), "late"))
           .hasMessageEndingWith("the request was given up");
     });

@@ -213,7 +213,11 @@ class PeersTest {
           assertThat(clusterId(send(peers, peer.address(), "a").join())).isEqualTo("a");
           assertThat(clusterId(send(peers, peer.address(), "b").join())).isEqualTo("b");
           assertThat(versions).containsExactly((short) (VERSION - 2), (short) (VERSION - 2));
-          assertThat(peers.versions(peer.address()).join().newest(ApiKeys.METADATA, VERSION))
+          assertThat(
+                  peers
+                      .versions(peer.address())
+                      .join()
+                      .newestCommonVersion(ApiKeys.METADATA, VERSION))
               .isEqualTo((short) (VERSION - 2));
         });
   }

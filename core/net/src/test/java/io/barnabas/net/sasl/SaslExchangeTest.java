@@ -25,7 +25,7 @@ class SaslExchangeTest {
         new SaslServers(
                 new SaslSettings(List.of(new Mechanism("SCRAM-SHA-256", Map.of(), 0)), 1000),
                 (mechanism, user) -> Optional.of(credential))
-            .begin("SCRAM-SHA-256")
+            .beginExchange("SCRAM-SHA-256")
             .orElseThrow();
     byte[] greeting = ("n,,n=alice,r=" + NONCE).getBytes(UTF_8);
     String first = new String(exchange.respond(greeting, greeting.length), UTF_8);

@@ -19,7 +19,7 @@ class TokenKeysTest {
   /** How long an authentication waits that finds no key. */
   private double seconds(TokenKeys keys, int requestBytes) {
     long begin = world.clock().nanoTime();
-    keys.await(requestBytes, _ -> false);
+    keys.awaitKeys(requestBytes, _ -> false);
     return (world.clock().nanoTime() - begin) / (double) SECOND_NANOS;
   }
 
@@ -38,7 +38,8 @@ class TokenKeysTest {
           WorldThread first =
               world
                   .threads()
-                  .startVirtual("first", () -> keys.await(TokenKeys.MAX_WAITING_BYTES, _ -> false));
+                  .startVirtual(
+                      "first", () -> keys.awaitKeys(TokenKeys.MAX_WAITING_BYTES, _ -> false));
           world.threads().sleep(SECOND_NANOS);
           assertThat(seconds(keys, 10_000)).isLessThan(1);
           assertThat(seconds(keys, 1_000)).isGreaterThan(1);

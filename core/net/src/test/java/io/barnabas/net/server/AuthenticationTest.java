@@ -82,7 +82,7 @@ class AuthenticationTest {
                   Optional.empty(),
                   Optional.of(servers()));
           ClientServer server =
-              ClientServer.early(
+              ClientServer.startWithEarlyHandlers(
                   world,
                   new ConnectionLimits(5_000, 1 << 20, 64 << 20, 600_000),
                   BoundListeners.bind(world, List.of(binding)),

@@ -90,7 +90,7 @@ class BurstTest {
 
   private void handleProduce(ProduceRequestData unused, Call call) {
     events.append('P');
-    call.afterBurst(() -> {
+    call.runAfterProduceBurst(() -> {
       events.append('!');
       machine
           .clock()
@@ -183,7 +183,7 @@ class BurstTest {
 
   @Test
   void afterAFullWindowThatAwaitsFollowersTheNextRequestsShareARound() {
-    inHandler = Call::awaitsFollowers;
+    inHandler = Call::markAwaitingReplication;
     Runnable nothingIsRead = () -> assertThat(events).isEmpty();
 
     fillWindowTwice(Gathering.WINDOW, nothingIsRead, nothingIsRead);
@@ -194,7 +194,7 @@ class BurstTest {
   @ParameterizedTest
   @ValueSource(ints = {Gathering.WINDOW - 2, Gathering.WINDOW + 1})
   void aProducerThatCanSendMoreDoesNotWait(int inFlight) {
-    inHandler = Call::awaitsFollowers;
+    inHandler = Call::markAwaitingReplication;
 
     fillWindowTwice(
         inFlight,
@@ -217,7 +217,7 @@ class BurstTest {
 
   @Test
   void actionsRunBeforeAPause() {
-    inHandler = call -> call.holdFor(1_000 * MILLISECOND_NANOS);
+    inHandler = call -> call.pauseReadingFor(1_000 * MILLISECOND_NANOS);
 
     assertThat(eventsOf(produces(2))).isEqualTo("P!");
   }

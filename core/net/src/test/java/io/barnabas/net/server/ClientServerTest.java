@@ -134,16 +134,16 @@ class ClientServerTest {
           request ->
               request instanceof MetadataRequestData asked
                   && !asked.topics().getFirst().name().equals("other");
-      server.endStuck(which, "the test wants it");
+      server.closeStuckConnections(which, "the test wants it");
       later.send(metadataFrame(3, "later"));
       Objects.requireNonNull(begun.get("later")).join();
-      server.endStuck(which, "the test wants it");
+      server.closeStuckConnections(which, "the test wants it");
       assertThat(stuck.isClosedByServer()).isTrue();
       goOn.complete(null);
       assertThat(metadataResponse(other.receive(), 2).topics()).hasSize(1);
       assertThat(metadataResponse(later.receive(), 3).topics()).hasSize(1);
-      server.endStuck(which, "the test wants it");
-      server.endStuck(which, "the test wants it");
+      server.closeStuckConnections(which, "the test wants it");
+      server.closeStuckConnections(which, "the test wants it");
       later.send(metadataFrame(4, "later"));
       assertThat(metadataResponse(later.receive(), 4).topics()).hasSize(1);
     }

@@ -76,9 +76,10 @@ class ConnectionSlotsTest {
     while (true) {
       ClientConnection next = connections.apply(served.size());
       long usedBytes = heap.usedBytes();
-      assertThat(slots.take(next)).isTrue();
-      if (heap.usedBytes() == usedBytes && !slots.serves(next, new ProduceRequestData())) {
-        slots.leave(next);
+      assertThat(slots.tryAcquireSlot(next)).isTrue();
+      if (heap.usedBytes() == usedBytes
+          && !slots.allowsRequestInSpareSlot(next, new ProduceRequestData())) {
+        slots.releaseSlot(next);
         return served;
       }
       served.add(next);
@@ -92,8 +93,8 @@ class ConnectionSlotsTest {
     List<ClientConnection> second = fill(_ -> connect("ANONYMOUS", "b"));
     assertThat(second).hasSize(10);
 
-    first.forEach(slots::leave);
-    second.forEach(slots::leave);
+    first.forEach(slots::releaseSlot);
+    second.forEach(slots::releaseSlot);
     assertThat(heap.usedBytes()).isZero();
     assertThat(fill(_ -> connect("ANONYMOUS", "a"))).hasSize(190);
   }
@@ -108,10 +109,10 @@ class ConnectionSlotsTest {
   void anAdministratorOnAFullNodeCountsAsNoRefusal() {
     heap.add(heap.freeBytes());
     ClientConnection connection = connect("admin", "a");
-    assertThat(slots.take(connection)).isTrue();
-    assertThat(slots.serves(connection, new MetadataRequestData())).isTrue();
+    assertThat(slots.tryAcquireSlot(connection)).isTrue();
+    assertThat(slots.allowsRequestInSpareSlot(connection, new MetadataRequestData())).isTrue();
     assertThat(heap.refusals()).isZero();
-    assertThat(slots.serves(connection, new ProduceRequestData())).isFalse();
+    assertThat(slots.allowsRequestInSpareSlot(connection, new ProduceRequestData())).isFalse();
     assertThat(heap.refusals()).isOne();
   }
 }

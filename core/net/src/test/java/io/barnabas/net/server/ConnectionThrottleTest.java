@@ -59,7 +59,7 @@ class ConnectionThrottleTest {
     RunEnd end =
         world.run(() -> {
           ClientServer server = start.server();
-          server.limitArrivals(limits);
+          server.setConnectionRateLimits(limits);
           body.run(server);
           server.close();
         });
@@ -72,7 +72,7 @@ class ConnectionThrottleTest {
     BoundListeners bound =
         BoundListeners.bind(world.machine("n1"), OF_CLIENTS, List.of(ofController));
     ClientServer server =
-        ClientServer.early(
+        ClientServer.startWithEarlyHandlers(
             world.machine("n1"),
             LIMITS,
             bound,
@@ -143,7 +143,7 @@ class ConnectionThrottleTest {
         new ConnectionRateLimits(ANY, Map.of("PLAINTEXT", new OfListener(ANY, 20)), ANY_HOSTS),
         server -> {
           assertThat(seconds(() -> assertThat(open("a", 300)).isEqualTo(300))).isBetween(4.9, 5.5);
-          assertThat(server.arrivalsOfListeners()).containsKey("PLAINTEXT");
+          assertThat(server.connectionRateBucketsByListener()).containsKey("PLAINTEXT");
         });
   }
 

@@ -80,7 +80,7 @@ class FailedAuthenticationTest {
     RunEnd end =
         world.run(() -> {
           ClientServer server =
-              ClientServer.early(
+              ClientServer.startWithEarlyHandlers(
                   world,
                   new ConnectionLimits(10, 1 << 20, 64 << 20, 600_000),
                   BoundListeners.bind(world, List.of(binding)),

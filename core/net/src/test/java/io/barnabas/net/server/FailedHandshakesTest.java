@@ -25,19 +25,19 @@ class FailedHandshakesTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     world.run(() -> {
       FailedHandshakes failed = new FailedHandshakes(world.clock());
-      assertThat(failed.line(client("a", 1), "no"))
+      assertThat(failed.rateLimitedLogLine(client("a", 1), "no"))
           .hasValueSatisfying(
               line -> assertThat(line).contains("a", ":1", "SSL", ": no.").doesNotContain("more"));
       for (int port = 2; port < 500; port++) {
-        assertThat(failed.line(client("a", port), "no")).isEmpty();
+        assertThat(failed.rateLimitedLogLine(client("a", port), "no")).isEmpty();
       }
-      assertThat(failed.line(client("b", 1), "no")).isPresent();
+      assertThat(failed.rateLimitedLogLine(client("b", 1), "no")).isPresent();
       world.threads().sleep(MINUTE_NANOS);
-      assertThat(failed.line(client("a", 500), "why not"))
+      assertThat(failed.rateLimitedLogLine(client("a", 500), "why not"))
           .hasValueSatisfying(line -> assertThat(line).contains(":500", "why not. 498 more"));
-      assertThat(failed.line(client("a", 501), "no")).isEmpty();
+      assertThat(failed.rateLimitedLogLine(client("a", 501), "no")).isEmpty();
       world.threads().sleep(MINUTE_NANOS);
-      assertThat(failed.line(client("a", 502), "no"))
+      assertThat(failed.rateLimitedLogLine(client("a", 502), "no"))
           .hasValueSatisfying(
               line -> assertThat(line).endsWith("1 more were closed since the last such line."));
     });
@@ -50,12 +50,15 @@ class FailedHandshakesTest {
       FailedHandshakes failed = new FailedHandshakes(world.clock());
       int lines = 0;
       for (int user = 0; user < 1_000; user++) {
-        lines += failed.lineForReason(client("a", 1), "no user " + user).isPresent() ? 1 : 0;
+        lines +=
+            failed.rateLimitedLogLinePerReason(client("a", 1), "no user " + user).isPresent()
+                ? 1
+                : 0;
       }
       assertThat(lines).isBetween(100, 101);
 
-      assertThat(failed.lineForReason(client("b", 1), "no user bob")).isPresent();
-      assertThat(failed.lineForReason(client("c", 1), "no user bob")).isPresent();
+      assertThat(failed.rateLimitedLogLinePerReason(client("b", 1), "no user bob")).isPresent();
+      assertThat(failed.rateLimitedLogLinePerReason(client("c", 1), "no user bob")).isPresent();
     });
   }
 
@@ -68,7 +71,7 @@ class FailedHandshakesTest {
         int lines = 0;
         for (int host = 0; host < 5_000; host++) {
           String name = "h" + (minute * 5_000 + host);
-          lines += failed.line(client(name, 1), "no").isPresent() ? 1 : 0;
+          lines += failed.rateLimitedLogLine(client(name, 1), "no").isPresent() ? 1 : 0;
         }
         assertThat(lines).isBetween(100, 101);
         world.threads().sleep(MINUTE_NANOS);

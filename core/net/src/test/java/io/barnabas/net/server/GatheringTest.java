@@ -17,7 +17,7 @@ class GatheringTest {
   private double shareThatGathers(long gatheredMs) {
     int gathered = 0;
     for (int i = 0; i < BURSTS; i++) {
-      boolean isDue = gathering.isDue(Gathering.WINDOW, 100_000, nowNanos);
+      boolean isDue = gathering.shouldPauseAfterBurst(Gathering.WINDOW, 100_000, nowNanos);
       nowNanos += (isDue ? gatheredMs : 10) * MILLISECOND_NANOS;
       gathered += isDue ? 1 : 0;
     }
@@ -33,21 +33,21 @@ class GatheringTest {
 
   @Test
   void gatheringEndsSomeBurstsAfterTheWindowWasFull() {
-    assertThat(gathering.isDue(4, 1, nowNanos)).isFalse();
-    assertThat(gathering.isDue(Gathering.WINDOW, 1, nowNanos)).isTrue();
-    assertThat(gathering.isDue(1, 1, nowNanos)).isFalse();
+    assertThat(gathering.shouldPauseAfterBurst(4, 1, nowNanos)).isFalse();
+    assertThat(gathering.shouldPauseAfterBurst(Gathering.WINDOW, 1, nowNanos)).isTrue();
+    assertThat(gathering.shouldPauseAfterBurst(1, 1, nowNanos)).isFalse();
     for (int i = 0; i < 14; i++) {
-      assertThat(gathering.isDue(2, 1, nowNanos)).isTrue();
+      assertThat(gathering.shouldPauseAfterBurst(2, 1, nowNanos)).isTrue();
     }
-    assertThat(gathering.isDue(2, 1, nowNanos)).isFalse();
+    assertThat(gathering.shouldPauseAfterBurst(2, 1, nowNanos)).isFalse();
   }
 
   @Test
   void oneSlowRoundAmongQuickOnesCausesNoPause() {
     gathering.pauseNanosAfter(MILLISECOND_NANOS);
-    assertThat(gathering.isDue(Gathering.WINDOW, 1, nowNanos)).isTrue();
+    assertThat(gathering.shouldPauseAfterBurst(Gathering.WINDOW, 1, nowNanos)).isTrue();
     assertThat(gathering.pauseNanosAfter(20 * MILLISECOND_NANOS)).isZero();
     assertThat(gathering.pauseNanosAfter(MILLISECOND_NANOS)).isZero();
-    assertThat(gathering.isDue(2, 1, nowNanos)).isFalse();
+    assertThat(gathering.shouldPauseAfterBurst(2, 1, nowNanos)).isFalse();
   }
 }

@@ -25,7 +25,7 @@ class OtherProtocolsTest {
             1 << 20,
             () -> {},
             () -> false);
-    assertThatThrownBy(frames::next).hasMessageContaining(reason);
+    assertThatThrownBy(frames::readNextFrame).hasMessageContaining(reason);
     frames.close();
   }
 

@@ -53,7 +53,7 @@ class PipelineTest {
               BoundListeners.bind(
                   world, List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(9092))));
           ClientServer server =
-              ClientServer.early(
+              ClientServer.startWithEarlyHandlers(
                   world,
                   new ConnectionLimits(10, 1 << 20, 64 << 20, 60_000),
                   listeners,
@@ -107,7 +107,7 @@ class PipelineTest {
         (request, call) -> {
           noteHandled();
           int content = handledNanos.size();
-          call.holdUntil(
+          call.pauseReadingUntil(
               other.thenRun(() ->
                   call.respond(
                       new EnvelopeResponseData()
@@ -165,7 +165,7 @@ class PipelineTest {
             0,
             0,
             (request, call) ->
-                call.holdUntil(
+                call.pauseReadingUntil(
                     other.thenRun(() -> whole.add(consistsOf(request.requestData(), 1))))));
   }
 
@@ -181,7 +181,7 @@ class PipelineTest {
         0,
         (request, call) -> {
           noteHandled();
-          call.holdFor(nanos);
+          call.pauseReadingFor(nanos);
           call.respond(new ListGroupsResponseData());
         });
   }

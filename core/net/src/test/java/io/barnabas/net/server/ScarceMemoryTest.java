@@ -69,7 +69,7 @@ class ScarceMemoryTest {
         threads.forEach(WorldThread::join);
       });
       assertThat(pool.usedBytes()).isZero();
-      assertThat(memory.isScarce()).isFalse();
+      assertThat(memory.hasWaitingRequests()).isFalse();
       assertThat(most[0]).isBetween((long) MIB, 6L * RequestMemory.LARGE_BYTES + MAX_REQUEST_BYTES);
     }
   }
@@ -79,15 +79,15 @@ class ScarceMemoryTest {
       for (int i = 0; i < 5; i++) {
         Slab slab =
             climb(world, memory, random, 5_000 + random.nextInt(RequestMemory.LARGE_BYTES - 5_000));
-        memory.keep(slab);
+        memory.makeResidentIfSpace(slab);
         world.threads().sleep(random.nextInt(1_000_000));
         if (random.nextInt(3) == 0) {
           Slab larger = climb(world, memory, random, 2 * MIB);
-          memory.give(slab);
+          memory.releaseSlab(slab);
           slab = larger;
           world.threads().sleep(random.nextInt(1_000_000));
         }
-        memory.give(slab);
+        memory.releaseSlab(slab);
       }
     } catch (IOException e) {
       throw new AssertionError(e);
@@ -96,11 +96,11 @@ class ScarceMemoryTest {
 
   private static Slab climb(SimulatedWorld world, RequestMemory memory, Random random, int total)
       throws IOException {
-    Slab slab = memory.take(RequestMemory.SMALL_BYTES, total, ScarceMemoryTest::never);
+    Slab slab = memory.acquireSlab(RequestMemory.SMALL_BYTES, total, ScarceMemoryTest::never);
     while (slab.capacity() < total) {
       world.threads().sleep(random.nextInt(1_000_000));
-      Slab larger = memory.take(slab.capacity(), total, ScarceMemoryTest::never);
-      memory.give(slab);
+      Slab larger = memory.acquireSlab(slab.capacity(), total, ScarceMemoryTest::never);
+      memory.releaseSlab(slab);
       slab = larger;
     }
     return slab;
@@ -116,7 +116,7 @@ class ScarceMemoryTest {
     RequestMemory memory = new RequestMemory(world, new SlabPool(/* processors= */ 2), LIMITS);
     world.run(() -> {
       int filled = RequestMemory.LARGE_BYTES;
-      Slab all = memory.take(filled, MAX_REQUEST_BYTES, ScarceMemoryTest::never);
+      Slab all = memory.acquireSlab(filled, MAX_REQUEST_BYTES, ScarceMemoryTest::never);
       boolean[] over = new boolean[1];
       AtomicReference<Slab> second = new AtomicReference<>();
       WorldThread first =
@@ -126,7 +126,7 @@ class ScarceMemoryTest {
                   "first",
                   () ->
                       assertThatThrownBy(
-                              () -> memory.take(filled, MAX_REQUEST_BYTES, () -> over[0]))
+                              () -> memory.acquireSlab(filled, MAX_REQUEST_BYTES, () -> over[0]))
                           .isInstanceOf(ClosedChannelException.class));
       world.threads().sleep(SECOND_NANOS);
       WorldThread next =
@@ -136,20 +136,20 @@ class ScarceMemoryTest {
                   "next",
                   () -> {
                     try {
-                      second.set(memory.take(filled, 2 * MIB, ScarceMemoryTest::never));
+                      second.set(memory.acquireSlab(filled, 2 * MIB, ScarceMemoryTest::never));
                     } catch (IOException e) {
                       throw new AssertionError(e);
                     }
                   });
       world.threads().sleep(SECOND_NANOS);
-      assertThat(memory.isScarce()).isTrue();
+      assertThat(memory.hasWaitingRequests()).isTrue();
       over[0] = true;
       memory.wakeWaiters();
       first.join();
       assertThat(second.get()).isNull();
-      memory.give(all);
+      memory.releaseSlab(all);
       next.join();
-      memory.give(second.get());
+      memory.releaseSlab(second.get());
     });
   }
 

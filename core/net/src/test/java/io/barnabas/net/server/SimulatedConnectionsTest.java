@@ -237,7 +237,7 @@ class SimulatedConnectionsTest {
                     machine.threads().sleep(delayNanos);
                     seen.responded++;
                     if (here) {
-                      call.respondHere(response);
+                      call.respondOnCurrentThread(response);
                     } else {
                       call.respond(response);
                     }

@@ -73,7 +73,7 @@ class TokenAuthenticationTest {
                   Optional.of(
                       new SaslServers(sasl, (mechanism, user) -> Optional.empty(), _ -> keys)));
           ClientServer server =
-              ClientServer.early(
+              ClientServer.startWithEarlyHandlers(
                   world,
                   new ConnectionLimits(5_000, 1 << 20, 64 << 20, 600_000),
                   BoundListeners.bind(world, List.of(binding)),

@@ -51,7 +51,7 @@ class TrackedConnectionsTest {
             .setResponses(
                 List.of(new FetchableTopicResponse().setTopic("t").setPartitions(List.of(data))));
     sleepMs(100);
-    call.holdFor(TimeUnit.MILLISECONDS.toNanos(700));
+    call.pauseReadingFor(TimeUnit.MILLISECONDS.toNanos(700));
     world.clock().schedule(TimeUnit.MILLISECONDS.toNanos(400), () -> call.respond(response));
   }
 
@@ -66,7 +66,7 @@ class TrackedConnectionsTest {
     RunEnd end =
         world.run(() -> {
           try (ClientServer server =
-                  ClientServer.early(
+                  ClientServer.startWithEarlyHandlers(
                       world,
                       new ConnectionLimits(1, 1 << 20, 64 << 20, 600_000),
                       BoundListeners.bind(world, List.of(binding)),
@@ -91,7 +91,7 @@ class TrackedConnectionsTest {
       client.receive();
       client.close();
       sleepMs(1_000);
-      var report = server.table().clients(_ -> true, false).getFirst();
+      var report = server.clientTable().clients(_ -> true, false).getFirst();
       RequestTimes times = report.fetchTimes().orElseThrow();
       assertThat(times.localMs()).isBetween(100.0, 110.0);
       assertThat(times.recordsMs()).isBetween(390.0, 410.0);
@@ -111,7 +111,7 @@ class TrackedConnectionsTest {
       }
       first.send(ByteBuffer.wrap("GET / HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII)));
       assertThat(first.isClosedByServer()).isTrue();
-      assertThat(server.table().failedConnections())
+      assertThat(server.clientTable().failedConnections())
           .extracting(FailedConnection::cause)
           .containsExactly(Cause.INVALID_REQUEST, Cause.CONNECTION_LIMIT);
     });

@@ -79,11 +79,11 @@ class TlsFilesTest {
     TlsFiles files = new TlsFiles(TlsEngines.load(written(pair, 0)));
     List<TlsEngines> taken = new ArrayList<>();
     written(withKey("PRIVATE KEY", newKey("EC", 384)), 1_000);
-    files.renew(tasks, taken::add);
+    files.reloadIfChanged(tasks, taken::add);
     assertThat(taken).isEmpty();
     assertThat(tasks.outcomes().getFirst().failures()).hasSize(1);
     written(pair, 2_000);
-    files.renew(tasks, taken::add);
+    files.reloadIfChanged(tasks, taken::add);
     assertThat(taken).hasSize(1);
     assertThat(tasks.outcomes().getFirst().failures()).isEmpty();
   }

@@ -257,7 +257,12 @@ class TlsNetworkTest {
       throws TlsException {
     Handshakes handshakes = new Handshakes(world, 1);
     return new TlsConnection(
-        stream, engine, engines(client).names(), new TlsPacketBuffers(), handshakes, SECOND_NANOS);
+        stream,
+        engine,
+        engines(client).principalMapper(),
+        new TlsPacketBuffers(),
+        handshakes,
+        SECOND_NANOS);
   }
 
   @Test
@@ -269,8 +274,9 @@ class TlsNetworkTest {
           DiskFile file = world.disk().openForAppend(Path.of("/file"));
           file.append(ByteBuffer.wrap(bytes(160_000, 7)));
           var stream = new WatchedConnection(world.network().connect(THERE, SECOND_NANOS));
-          try (TlsConnection connection = over(world, stream, engines(client).client("n1", PORT))) {
-            connection.settle();
+          try (TlsConnection connection =
+              over(world, stream, engines(client).createClientEngine("n1", PORT))) {
+            connection.ensureHandshake();
             stream.writes = 0;
             connection.write(file, 0, 160_000);
             assertThat(stream.writes).isEqualTo(10);
@@ -285,7 +291,8 @@ class TlsNetworkTest {
         world -> {
           Served _ = new Served(world, engines(server), true);
           var stream = new WatchedConnection(world.network().connect(THERE, SECOND_NANOS));
-          try (TlsConnection connection = over(world, stream, engines(client).client("n1", PORT))) {
+          try (TlsConnection connection =
+              over(world, stream, engines(client).createClientEngine("n1", PORT))) {
             for (int i = 0; i < 5; i++) {
               stream.readCapacities.clear();
               connection.write(ByteBuffer.wrap(bytes(700, i)));
@@ -439,7 +446,7 @@ class TlsNetworkTest {
         world -> {
           Served served =
               new Served(world, engines(with(server, "ssl.enabled.protocols", protocol)), true);
-          SSLEngine engine = engines(client).client("n1", PORT);
+          SSLEngine engine = engines(client).createClientEngine("n1", PORT);
           try (TlsConnection connection =
               over(world, world.network().connect(THERE, SECOND_NANOS), engine)) {
             connection.write(ByteBuffer.wrap(new byte[] {1}));

@@ -35,29 +35,31 @@ import java.util.stream.Stream;
  * store the same after their next query. A node that is listed there is an initial voter; any other
  * node starts as an observer. A crash after any step is safe: stored results remain, and the node
  * repeats the remaining queries.
+ *
  * <p>A cluster that is taken over from Kafka starts with the state in its takeover plan. The lowest
  * voter then bootstraps it alone, and the other nodes join.
  */
 final class Bootstrap {
   private final RatisOptions options;
   private final QuorumMember self;
-  private final ControllerDiscovery greetings;
+  private final ControllerDiscovery discovery;
 
   Bootstrap(RatisOptions options, QuorumMember self, MembershipRpc rpc) {
     this.options = options;
     this.self = self;
-    greetings = new ControllerDiscovery(options, rpc);
+    discovery = new ControllerDiscovery(options, rpc);
   }
 
-  ControllerDiscovery greetings() {
-    return greetings;
+  ControllerDiscovery discovery() {
+    return discovery;
   }
 
   /**
    * The result of querying the voters once: the node's cluster, or the reason why it must keep
    * waiting.
+   *
    * @param afterLongWait the message that replaces the obstacle once the wait is longer than a
-   * normal restart
+   *     normal restart
    */
   record Round(Optional<ClusterFile> cluster, String obstacle, Optional<String> afterLongWait) {
     /** Creates a result whose obstacle message stays the same however long the node waits. */
@@ -70,11 +72,11 @@ final class Bootstrap {
    * Reads the cluster file from the metadata directory, or returns empty if there is none. Throws
    * if it belongs to another node or to another cluster than the configured one.
    */
-  Optional<ClusterFile> remembered() throws IOException {
+  Optional<ClusterFile> readClusterFile() throws IOException {
     Optional<ClusterFile> file = ClusterFile.read(options.directory());
     if (file.isPresent()) {
       ClusterFile cluster = file.get();
-      if (!PeerNames.same(cluster.self(), self)) {
+      if (!PeerNames.isSameMember(cluster.self(), self)) {
         throw new IOException(
             ("The quorum's directory %s belongs to node %s with directory id %s, but this is node"
                     + " %s with %s; give each node the directories that are its own")
@@ -96,7 +98,7 @@ final class Bootstrap {
           "%s the cluster %s, but the quorum belongs to %s"
               .formatted(
                   options
-                      .heritage()
+                      .existingData()
                       .orphans()
                       .map("The data in %s is of"::formatted)
                       .orElse("This node is for"),
@@ -109,23 +111,25 @@ final class Bootstrap {
    * Queries all voters once, and joins or bootstraps a cluster if their responses allow that. The
    * resulting cluster is stored on disk.
    */
-  Round ask() throws IOException {
-    return ask(Optional::empty);
+  Round discoverOrBootstrapCluster() throws IOException {
+    return discoverOrBootstrapCluster(Optional::empty);
   }
 
   /**
    * Queries all voters once, and joins or bootstraps a cluster if their responses allow that. The
    * resulting cluster is stored on disk.
+   *
    * @param veto supplies a reason, if any, why this node must not bootstrap a cluster although all
-   * voters agree
+   *     voters agree
    */
-  Round ask(Supplier<Optional<String>> veto) throws IOException {
-    Optional<InitialState> alone = options.heritage().alone();
+  Round discoverOrBootstrapCluster(Supplier<Optional<String>> veto) throws IOException {
+    Optional<InitialState> alone = options.existingData().standaloneState();
     if (alone.isPresent()) {
-      return grow(alone.get());
+      return bootstrapFromStandalone(alone.get());
     }
     MembershipQuery query = new MembershipQuery(Kind.GREET, Optional.empty(), self, false);
-    Map<Voter, Response> responses = greetings.greet(query, greetings.named()).join();
+    Map<Voter, Response> responses =
+        discovery.queryControllers(query, discovery.configuredControllers()).join();
     List<UUID> clusters =
         responses.values().stream()
             .flatMap(response -> response.clusterId().stream())
@@ -138,7 +142,7 @@ final class Bootstrap {
     }
     if (clusters.size() == 1) {
       checkClusterId(clusters.get(0));
-      return join(clusters.get(0), newest(responses.values()).orElseThrow());
+      return join(clusters.get(0), mostAuthoritativeResponse(responses.values()).orElseThrow());
     }
     return bootstrapIfAllAgree(responses, veto.get());
   }
@@ -148,9 +152,9 @@ final class Bootstrap {
    * existing one, or an empty string if it does not. A voter sends this in its response to a
    * greeting.
    */
-  String objection() {
+  String objectionToNewCluster() {
     return options
-        .heritage()
+        .existingData()
         .orphans()
         .map(directory ->
             ("node %s has partitions of the cluster %s in %s, and no controller that responds"
@@ -170,7 +174,7 @@ final class Bootstrap {
    */
   private Optional<String> planObjection() {
     return options
-        .heritage()
+        .existingData()
         .plan()
         .map(plan ->
             ("another voter was taken over from Kafka with the plan %s, and this node was not."
@@ -178,8 +182,9 @@ final class Bootstrap {
                 .formatted(plan.name()));
   }
 
-  private Optional<String> objection(Map<Voter, Response> responses) {
-    return Stream.concat(Stream.of(objection()), responses.values().stream().map(Response::refusal))
+  private Optional<String> objectionToNewCluster(Map<Voter, Response> responses) {
+    return Stream.concat(
+            Stream.of(objectionToNewCluster()), responses.values().stream().map(Response::refusal))
         .filter(text -> !text.isEmpty() && !planObjection().equals(Optional.of(text)))
         .findFirst();
   }
@@ -191,13 +196,13 @@ final class Bootstrap {
    */
   Round bootstrapIfAllAgree(Map<Voter, Response> responses, Optional<String> veto)
       throws IOException {
-    Optional<String> objection = objection(responses);
+    Optional<String> objection = objectionToNewCluster(responses);
     if (objection.isPresent()) {
       return new Round(Optional.empty(), objection.get());
     }
-    List<Voter> missing = missing(responses);
+    List<Voter> missing = votersWithoutResponse(responses);
     if (!missing.isEmpty()) {
-      return new Round(Optional.empty(), waitingFor(missing));
+      return new Round(Optional.empty(), missingVotersMessage(missing));
     }
     Optional<Voter> differing =
         responses.entrySet().stream()
@@ -206,16 +211,17 @@ final class Bootstrap {
             .findFirst();
     if (differing.isPresent()) {
       Response response = Objects.requireNonNull(responses.get(differing.get()));
-      return new Round(Optional.empty(), difference(differing.get(), ids(response.voters())));
+      return new Round(
+          Optional.empty(), differingVotersMessage(differing.get(), ids(response.voters())));
     }
-    if (greetings.named().isEmpty()) {
+    if (discovery.configuredControllers().isEmpty()) {
       return new Round(Optional.empty(), "no bootstrap server is a controller");
     }
-    int lowest = greetings.named().getFirst().nodeId();
+    int lowest = discovery.configuredControllers().getFirst().nodeId();
     if (lowest != self.nodeId()) {
       return new Round(Optional.empty(), "voter %s bootstraps the cluster".formatted(lowest));
     }
-    Optional<Voter> shared = responses.isEmpty() ? greetings.sharedServer() : Optional.empty();
+    Optional<Voter> shared = responses.isEmpty() ? discovery.sharedServer() : Optional.empty();
     if (shared.isPresent()) {
       return new Round(
           Optional.empty(),
@@ -226,7 +232,7 @@ final class Bootstrap {
     if (veto.isPresent()) {
       return new Round(Optional.empty(), veto.get());
     }
-    Optional<Plan> plan = options.heritage().plan();
+    Optional<Plan> plan = options.existingData().plan();
     if (plan.isPresent()) {
       return bootstrapAlone(generationOf(plan.get()), plan.get().state());
     }
@@ -235,18 +241,18 @@ final class Bootstrap {
     responses.values().forEach(response -> initialVoters.add(response.self()));
     initialVoters.sort(Comparator.comparingInt(QuorumMember::nodeId));
     UUID clusterId = options.clusterId().orElseGet(options.newClusterId());
-    return written(new ClusterFile(clusterId, self, initialVoters, false));
+    return storeCluster(new ClusterFile(clusterId, self, initialVoters, false));
   }
 
   /**
    * Builds the message that the node is waiting for these voters. For a takeover it adds advice to
    * change the settings, because no command can remove a voter before the quorum has started.
    */
-  private String waitingFor(List<Voter> missing) {
+  private String missingVotersMessage(List<Voter> missing) {
     String waiting =
         "the voters %s do not respond yet. A new cluster begins once all voters run"
             .formatted(missing);
-    return options.heritage().plan().isEmpty()
+    return options.existingData().plan().isEmpty()
         ? waiting
         : ("%s. If one is gone for good, name only the others in controller.quorum.voters on all"
                 + " nodes, and restart them")
@@ -257,8 +263,8 @@ final class Bootstrap {
    * Builds the message that another voter lists different voters than this node. With bootstrap
    * servers a shorter list is normal, because a server is listed only after it has responded.
    */
-  private String difference(Voter other, List<Integer> its) {
-    List<Integer> own = ids(greetings.namedMembers());
+  private String differingVotersMessage(Voter other, List<Integer> its) {
+    List<Integer> own = ids(discovery.configuredControllersAsMembers());
     if (options.hasBootstrapServers() && own.containsAll(its)) {
       return ("voter %s has not reached the controllers %s yet. If that lasts, check its network"
               + " and its %s")
@@ -271,8 +277,10 @@ final class Bootstrap {
         .formatted(other, options.votersSetting(), its, own);
   }
 
-  private List<Voter> missing(Map<Voter, Response> responses) {
-    return Stream.concat(greetings.named().stream(), greetings.unidentified().stream())
+  private List<Voter> votersWithoutResponse(Map<Voter, Response> responses) {
+    return Stream.concat(
+            discovery.configuredControllers().stream(),
+            discovery.unidentifiedBootstrapServers().stream())
         .filter(voter -> voter.nodeId() != self.nodeId() && !responses.containsKey(voter))
         .toList();
   }
@@ -282,7 +290,7 @@ final class Bootstrap {
    * other voter must first confirm that it has no cluster: if this node's files are an old copy,
    * the other voters may already run the cluster.
    */
-  private Round grow(InitialState alone) throws IOException {
+  private Round bootstrapFromStandalone(InitialState alone) throws IOException {
     UUID clusterId = options.clusterId().orElseThrow();
     if (!options.roles().isController()) {
       throw new IOException(
@@ -291,7 +299,8 @@ final class Bootstrap {
               + ", so controller.quorum.voters has to name it as well");
     }
     MembershipQuery query = new MembershipQuery(Kind.GREET, Optional.of(clusterId), self, false);
-    Map<Voter, Response> responses = greetings.greetPatiently(query, greetings.named()).join();
+    Map<Voter, Response> responses =
+        discovery.queryControllersWithLongTimeout(query, discovery.configuredControllers()).join();
     for (var response : responses.entrySet()) {
       if (response.getValue().clusterId().isPresent()) {
         UUID other = response.getValue().clusterId().get();
@@ -312,11 +321,11 @@ final class Bootstrap {
                     + " cluster needs an empty data directory");
       }
     }
-    Optional<String> objection = objection(responses);
+    Optional<String> objection = objectionToNewCluster(responses);
     if (objection.isPresent()) {
       return new Round(Optional.empty(), objection.get());
     }
-    List<Voter> missing = missing(responses);
+    List<Voter> missing = votersWithoutResponse(responses);
     if (!missing.isEmpty()) {
       return new Round(
           Optional.empty(),
@@ -336,7 +345,10 @@ final class Bootstrap {
   private Round bootstrapAlone(Generation generation, InitialState state) throws IOException {
     UUID clusterId = options.clusterId().orElseThrow();
     List<Integer> invited =
-        greetings.named().stream().map(Voter::nodeId).filter(id -> id != self.nodeId()).toList();
+        discovery.configuredControllers().stream()
+            .map(Voter::nodeId)
+            .filter(id -> id != self.nodeId())
+            .toList();
     ClusterFile bootstrapped =
         new ClusterFile(clusterId, self, List.of(self), true, generation, 0, invited, false);
     NewGroup.bootstrap(options.directory(), bootstrapped, state, state.epoch());
@@ -379,9 +391,10 @@ final class Bootstrap {
    */
   private Round join(UUID clusterId, Response member) throws IOException {
     MembershipStatus standing =
-        member.standing().orElseGet(() -> MembershipStatus.usual(clusterId));
-    boolean initialVoter = member.voters().stream().anyMatch(voter -> PeerNames.same(voter, self));
-    Optional<Plan> plan = options.heritage().plan();
+        member.standing().orElseGet(() -> MembershipStatus.assumedForOldRelease(clusterId));
+    boolean initialVoter =
+        member.voters().stream().anyMatch(voter -> PeerNames.isSameMember(voter, self));
+    Optional<Plan> plan = options.existingData().plan();
     if (plan.isPresent()) {
       checkPlan(plan.get(), standing.generation(), initialVoter);
     }
@@ -389,7 +402,7 @@ final class Bootstrap {
       return new Round(
           Optional.empty(), "the voters with the cluster's metadata have not agreed yet");
     }
-    return written(
+    return storeCluster(
         new ClusterFile(
             clusterId,
             self,
@@ -402,7 +415,7 @@ final class Bootstrap {
   }
 
   private boolean namesSameVoters(Response response) {
-    return ids(response.voters()).equals(ids(greetings.namedMembers()));
+    return ids(response.voters()).equals(ids(discovery.configuredControllersAsMembers()));
   }
 
   /**
@@ -413,7 +426,7 @@ final class Bootstrap {
     return voters.stream().map(QuorumMember::nodeId).sorted().toList();
   }
 
-  private Round written(ClusterFile file) throws IOException {
+  private Round storeCluster(ClusterFile file) throws IOException {
     file.write(options.directory());
     return new Round(Optional.of(file), "");
   }
@@ -424,25 +437,26 @@ final class Bootstrap {
    * because it may have been created by mistake while the other controllers were unreachable but
    * running.
    */
-  static Optional<Response> newest(Collection<Response> responses) {
+  static Optional<Response> mostAuthoritativeResponse(Collection<Response> responses) {
     return responses.stream()
         .filter(response -> response.standing().isPresent())
         .max(
             Comparator.comparing(Response::isSettled)
-                .thenComparingInt(Bootstrap::number)
+                .thenComparingInt(Bootstrap::generationNumber)
                 .thenComparing(Response::leads));
   }
 
   /**
    * Returns whether a majority of a generation's voters take part in its quorum. Such a generation
    * serves clients or is about to, so no later re-bootstrap overrules it.
+   *
    * @param more a member that takes part in addition to the responding ones
    */
-  static boolean isServed(
+  static boolean hasRunningMajority(
       Generation generation, Collection<Response> responses, Optional<QuorumMember> more) {
     List<Response> there =
         responses.stream()
-            .filter(response -> response.isSettled() && response.isOf(generation))
+            .filter(response -> response.isSettled() && response.belongsToGeneration(generation))
             .toList();
     List<QuorumMember> members =
         Stream.concat(there.stream().map(Response::self), more.stream()).toList();
@@ -458,28 +472,30 @@ final class Bootstrap {
    * voters. That overrules this node's re-bootstrap, which was done by mistake while those voters
    * were unreachable.
    */
-  static Optional<Response> overruling(ClusterFile own, Collection<Response> responses) {
+  static Optional<Response> findOverrulingController(
+      ClusterFile own, Collection<Response> responses) {
     return responses.stream()
         .filter(response -> response.clusterId().equals(Optional.of(own.clusterId())))
         .filter(Response::isSettled)
         .filter(response -> {
           Generation other = response.standing().orElseThrow().generation();
           return own.generation().isLaterThan(other)
-              && isServed(other, responses, Optional.empty());
+              && hasRunningMajority(other, responses, Optional.empty());
         })
         .findFirst();
   }
 
-  private static int number(Response response) {
+  private static int generationNumber(Response response) {
     return response.standing().orElseThrow().generation().number();
   }
 
   /**
    * Checks whether any responding voters belong to another cluster than this node's directory.
+   *
    * @return a message that lists their clusters, or empty if none does
    * @throws IOException if a majority of all voters do
    */
-  Optional<String> disagreement(ClusterFile cluster, Map<Voter, Response> responses)
+  Optional<String> checkForOtherClusters(ClusterFile cluster, Map<Voter, Response> responses)
       throws IOException {
     long others =
         responses.values().stream()

@@ -67,7 +67,7 @@ final class ConflictCheck {
    * Builds the claim that the leader is to compare with its log: this node's last committed entry,
    * or the conflicting entry if a conflict is already known.
    */
-  Claim claim(CommittedEntry last) {
+  Claim buildClaim(CommittedEntry last) {
     return new Claim(conflict.map(Conflict::entry).orElse(last), conflict.isPresent());
   }
 
@@ -75,7 +75,7 @@ final class ConflictCheck {
    * Records a conflict if a leader's response reports that it lacks the claimed entry. Returns
    * whether any leader compared the claim with its log.
    */
-  boolean note(Claim claim, Collection<Response> responses) {
+  boolean recordComparison(Claim claim, Collection<Response> responses) {
     responses.stream()
         .filter(response -> response.comparison() == Comparison.CONFLICT)
         .findFirst()
@@ -88,9 +88,10 @@ final class ConflictCheck {
    * Has each new leader compare this node's last committed entry with its log, and suspends the
    * Raft group on this node if they conflict. The requests continue afterwards, so that every later
    * leader reports the conflict too. The supervisor calls this in each round.
+   *
    * @return whether the group is suspended
    */
-  boolean suspends(RatisGroup group, Voters voters) throws IOException {
+  boolean suspendIfLogConflicts(RatisGroup group, Voters voters) throws IOException {
     if (!group.leadership().equals(compared)
         || clock.nanoTime() - askAtNanos >= COMPARE_AGAIN_NANOS) {
       compared = Leadership.NONE;
@@ -98,27 +99,27 @@ final class ConflictCheck {
     Request open = request;
     if (open != null && open.responses().isDone()) {
       request = null;
-      if (note(open.claim(), open.responses().join())) {
+      if (recordComparison(open.claim(), open.responses().join())) {
         compared = open.leadership();
       }
     } else if (open == null && clock.nanoTime() - askAtNanos >= 0) {
       Leadership leadership = group.leadership();
-      dueEntry(group, leadership)
-          .map(this::claim)
+      entryToCompare(group, leadership)
+          .map(this::buildClaim)
           .ifPresent(claim -> {
             askAtNanos = clock.nanoTime() + ASK_AGAIN_NANOS;
             request = new Request(leadership, claim, voters.apply(claim));
           });
     }
-    Optional<String> obstacle = obstacle();
+    Optional<String> obstacle = conflictMessage();
     if (obstacle.isPresent()) {
       group.suspend();
-      warnings.tell("Waiting for the cluster", obstacle.get());
+      warnings.logWaitReason("Waiting for the cluster", obstacle.get());
     }
     return obstacle.isPresent();
   }
 
-  private Optional<CommittedEntry> dueEntry(RatisGroup group, Leadership leadership) {
+  private Optional<CommittedEntry> entryToCompare(RatisGroup group, Leadership leadership) {
     if (conflict.isPresent()) {
       return conflict.map(Conflict::entry);
     }
@@ -139,7 +140,7 @@ final class ConflictCheck {
    * Returns a message for the operator that describes the conflict with the leader's log and its
    * remedies, or empty if there is no conflict.
    */
-  Optional<String> obstacle() {
+  Optional<String> conflictMessage() {
     return conflict.map(found ->
         ("this node has committed metadata that the active controller, node %s, lacks (entry %s of"
                 + " epoch %s). A controller has probably returned with an older copy of its data."

@@ -43,6 +43,7 @@ final class ConflictingMembers {
    * Checks whether this leader's log contains another node's last committed entry, and records the
    * result. Returns NONE if this node does not lead. May block while the other voters confirm the
    * leadership.
+   *
    * @throws IOException if this node cannot confirm that it leads, or cannot read its log
    */
   Comparison compare(RatisGroup group, int nodeId, Claim claim) throws IOException {
@@ -50,7 +51,7 @@ final class ConflictingMembers {
       return Comparison.NONE;
     }
     int epoch = group.leadership().epoch();
-    if (claim.isKnownConflict() || lacks(group, claim)) {
+    if (claim.isKnownConflict() || lacksClaimedEntry(group, claim)) {
       if (add(nodeId, epoch)) {
         QuorumLogger.LOG.warn(
             "Node {} has committed metadata that this quorum lacks, and does not join. Run"
@@ -68,13 +69,13 @@ final class ConflictingMembers {
    * true it has a majority confirm its leadership, because a deposed leader may legitimately lack
    * committed entries.
    */
-  private boolean lacks(RatisGroup group, Claim claim) throws IOException {
+  private boolean lacksClaimedEntry(RatisGroup group, Claim claim) throws IOException {
     try {
       var log = Objects.requireNonNull(group.node().division()).getRaftLog();
       if (!claim.entry().isMissingFrom(log)) {
         return false;
       }
-      long _ = readIndex.findAsLeader(group).join();
+      long _ = readIndex.confirmCommittedIndexAsLeader(group).join();
       return claim.entry().isMissingFrom(log);
     } catch (CompletionException | IllegalStateException e) {
       throw new IOException("This node may not lead the quorum any more: " + e.getMessage(), e);
@@ -86,7 +87,7 @@ final class ConflictingMembers {
    * conflict was not recorded before.
    */
   private synchronized boolean add(int nodeId, int epoch) {
-    List<Integer> known = in(epoch);
+    List<Integer> known = conflictingNodeIds(epoch);
     if (known.size() >= MAX_NODES && !known.contains(nodeId)) {
       return false;
     }
@@ -101,7 +102,7 @@ final class ConflictingMembers {
    * Returns the sorted IDs of the nodes whose committed entries conflict with the leader's log.
    * Discards expired reports and those from before the given epoch; such nodes report again.
    */
-  synchronized List<Integer> in(int epoch) {
+  synchronized List<Integer> conflictingNodeIds(int epoch) {
     long nowNanos = clock.nanoTime();
     reports.values().removeIf(it -> it.epoch() < epoch || nowNanos - it.atNanos() > KEEP_NANOS);
     return List.copyOf(reports.keySet());

@@ -45,7 +45,7 @@ final class EarlierCluster {
    * Records that the quorum's port is now open, which starts the wait for brokers of a previous
    * cluster.
    */
-  void listens() {
+  void markPortOpen() {
     listensSinceNanos = OptionalLong.of(clock.nanoTime());
   }
 
@@ -53,7 +53,7 @@ final class EarlierCluster {
    * Records a request from a node that already belongs to a cluster. Voters are ignored, because
    * their own responses say whether they have a cluster.
    */
-  void heard(MembershipQuery query) {
+  void recordRequest(MembershipQuery query) {
     if (options.voters().stream().anyMatch(voter -> voter.nodeId() == query.member().nodeId())) {
       return;
     }
@@ -67,7 +67,7 @@ final class EarlierCluster {
    * Returns why no new cluster may be bootstrapped now: a broker of a previous cluster has recently
    * made contact, or the initial wait for such brokers is not over. Returns empty otherwise.
    */
-  Optional<String> objection() {
+  Optional<String> objectionToNewCluster() {
     long nowNanos = clock.nanoTime();
     return last.filter(heard -> nowNanos - heard.atNanos() < REMEMBER_NANOS)
         .map(heard ->
@@ -83,7 +83,7 @@ final class EarlierCluster {
         .or(() ->
             Optional.of(
                     "node %s listens for brokers of an earlier cluster".formatted(options.nodeId()))
-                .filter(_ -> isListening(nowNanos)));
+                .filter(_ -> isWaitingForBrokers(nowNanos)));
   }
 
   /**
@@ -92,10 +92,10 @@ final class EarlierCluster {
    * a cluster; but the only bootstrap server always waits, since it cannot query voters that joined
    * later. A controller with a takeover plan skips it too, because it has its cluster's metadata.
    */
-  private boolean isListening(long nowNanos) {
+  private boolean isWaitingForBrokers(long nowNanos) {
     boolean asksNoOther = options.hasBootstrapServers() && options.voters().size() == 1;
     return (!options.roles().isBroker() || asksNoOther)
-        && options.heritage().plan().isEmpty()
+        && options.existingData().plan().isEmpty()
         && nowNanos - listensSinceNanos.orElse(nowNanos) < LISTEN_NANOS;
   }
 }

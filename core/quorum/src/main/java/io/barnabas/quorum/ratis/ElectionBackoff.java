@@ -10,12 +10,13 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Computes the factor by which this node lengthens its election timeouts. It is the larger of two
  * factors. Not thread-safe.
+ *
  * <ul>
- * <li>An election that takes longer than the timeout is interrupted by the next one, which costs
- * more fsyncs. So the election factor doubles when elections follow each other or a vote is slow to
- * store, and halves after a calm period.
- * <li>A leader on an overloaded machine pauses now and then. So the load factor follows how late
- * this node's threads wake up, and falls as soon as they are on time again.
+ *   <li>An election that takes longer than the timeout is interrupted by the next one, which costs
+ *       more fsyncs. So the election factor doubles when elections follow each other or a vote is
+ *       slow to store, and halves after a calm period.
+ *   <li>A leader on an overloaded machine pauses now and then. So the load factor follows how late
+ *       this node's threads wake up, and falls as soon as they are on time again.
  * </ul>
  */
 final class ElectionBackoff {
@@ -61,23 +62,27 @@ final class ElectionBackoff {
    * Recomputes the factor for the election timeouts and applies it to the running Raft group. The
    * supervisor calls this in each round.
    */
-  void look(RatisGroup group, RaftServer.Division division, long lateNanos, long nowNanos) {
+  void updateTimeoutFactor(
+      RatisGroup group, RaftServer.Division division, long lateNanos, long nowNanos) {
     long currentTerm = division.getInfo().getCurrentTerm();
     boolean led = group.leadership().leaderId().isPresent();
     RaftNode node = group.node();
-    node.stretchTimeouts(look(currentTerm, led, lateNanos, node.takeVoteNanos(), nowNanos));
+    node.stretchTimeouts(
+        updateTimeoutFactor(currentTerm, led, lateNanos, node.takeMaxVoteWriteNanos(), nowNanos));
   }
 
   /**
    * Updates and returns the factor for the election timeouts from one round's observations.
+   *
    * @param led whether a leader is known
    * @param lateNanos by how much this round began late; negative if early
    * @param voteNanos the longest time that storing a vote has taken since the last round
    */
-  int look(long currentTerm, boolean led, long lateNanos, long voteNanos, long nowNanos) {
+  int updateTimeoutFactor(
+      long currentTerm, boolean led, long lateNanos, long voteNanos, long nowNanos) {
     int before = factor();
-    followElections(currentTerm, voteNanos, nowNanos);
-    followLoad(led, lateNanos);
+    updateElectionFactor(currentTerm, voteNanos, nowNanos);
+    updateLoadFactor(led, lateNanos);
     if (factor() != before) {
       QuorumLogger.LOG.debug("The election timeouts are now {} times their setting", factor());
     }
@@ -93,7 +98,7 @@ final class ElectionBackoff {
    * and halves it after a calm period. A node that cannot reach its peers sees no elections,
    * because a new term needs a majority in the pre-vote.
    */
-  private void followElections(long currentTerm, long voteNanos, long nowNanos) {
+  private void updateElectionFactor(long currentTerm, long voteNanos, long nowNanos) {
     boolean isNewTerm = term.isPresent() && term.getAsLong() != currentTerm;
     boolean followsAnother = electedNanos.stream().anyMatch(nanos -> isRecent(nanos, nowNanos));
     term = OptionalLong.of(currentTerm);
@@ -122,7 +127,7 @@ final class ElectionBackoff {
    * factor does not rise while there is no leader, so that a startup on a busy machine is not
    * delayed.
    */
-  private void followLoad(boolean led, long lateNanos) {
+  private void updateLoadFactor(boolean led, long lateNanos) {
     if (lateNanos >= 0) {
       latenessNanos += (Math.min(lateNanos, MAX_LATENESS_NANOS) - latenessNanos) / AVERAGED_ROUNDS;
     }

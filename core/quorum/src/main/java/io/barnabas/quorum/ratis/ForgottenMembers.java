@@ -24,10 +24,10 @@ final class ForgottenMembers {
    * replication for several rounds. Returns whether it tried to. The supervisor calls this in each
    * round.
    */
-  boolean endLeadership(
+  boolean stepDownIfMemberNotReplicated(
       RatisGroup group, ReplicationProgress progress, RaftServer.Division division)
       throws IOException {
-    rounds = progress.isMemberForgotten() ? rounds + 1 : 0;
+    rounds = progress.isAnyMemberWithoutSender() ? rounds + 1 : 0;
     if (rounds < MIN_ROUNDS) {
       return false;
     }
@@ -36,7 +36,7 @@ final class ForgottenMembers {
         "Ratis sends nothing to a member of the quorum any more: its leadership restarts");
     if (division.getRaftConf().getCurrentPeers().size() == 1) {
       group.restart();
-    } else if (!group.handOver()) {
+    } else if (!group.transferLeadership()) {
       QuorumLogger.LOG.info("No other voter is ready to lead; tried again soon");
     }
     return true;

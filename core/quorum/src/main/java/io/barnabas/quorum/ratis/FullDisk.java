@@ -31,10 +31,12 @@ final class FullDisk {
   /**
    * Starts the Raft group for the first time in this process. If the disk is full, retries when
    * there is space.
+   *
    * @param votes whether this node is a voter according to its files
    * @param isClosed ends the wait for space when it returns true
    */
-  void start(RatisGroup group, boolean votes, BooleanSupplier isClosed) throws IOException {
+  void startGroupWhenSpaceAllows(RatisGroup group, boolean votes, BooleanSupplier isClosed)
+      throws IOException {
     while (true) {
       try {
         group.start(votes);
@@ -57,7 +59,7 @@ final class FullDisk {
    * Suspends the Raft group after a write has failed on a full disk, and resumes it once there is
    * space. Returns whether it is still suspended. The supervisor calls this in each round.
    */
-  boolean suspends(RatisGroup group) throws IOException {
+  boolean suspendWhileDiskFull(RatisGroup group) throws IOException {
     if (!group.lacksSpace()) {
       reserve.replenish();
       return false;
@@ -74,7 +76,7 @@ final class FullDisk {
   private boolean makeSpace() throws IOException {
     boolean hasSpace = reserve.makeSpace();
     if (!hasSpace) {
-      warnings.tell(
+      warnings.logWaitReason(
           "Waiting for free disk space",
           "the disk of %s is full, so this node takes no part in the cluster until space is freed"
               .formatted(directory));

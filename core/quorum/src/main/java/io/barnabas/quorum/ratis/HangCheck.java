@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that the Ratis server on this node hangs and must be restarted. Not thread-safe.
+ *
  * <p>The server hangs if it does not finish a request, accept a proposal, or flush entries. It may
  * also hang if it has no contact with a leader and sees no election although the other voters run.
  * A restart costs processor time and fsyncs, and does not help on an overloaded machine. So each
@@ -68,32 +69,35 @@ public final class HangCheck {
   /**
    * Samples how long the Ratis server has been stuck or without a leader. The supervisor calls this
    * in each round.
+   *
    * @param led whether a leader is known
    */
-  void look(RatisGroup group, RaftServer.Division division, boolean led) {
+  void recordProgress(RatisGroup group, RaftServer.Division division, boolean led) {
     RaftRequestAdmission gate = group.node().gate();
-    long refusedNanos = gate.entries().refusedNanos(division.getRaftLog().getFlushIndex());
+    long refusedNanos = gate.entries().unflushedArrivalNanos(division.getRaftLog().getFlushIndex());
     long term = division.getInfo().getCurrentTerm();
     if (division.getInfo().isLeader()) {
-      gate.led();
-      look(led, term, Math.max(gate.busyNanos(), group.waitingNanos()), 0);
+      gate.recordLeaderContact();
+      recordProgress(
+          led, term, Math.max(gate.oldestRequestAgeNanos(), group.oldestProposalWaitNanos()), 0);
     } else {
-      look(
+      recordProgress(
           led,
           term,
-          Math.max(gate.busyNanos(), refusedNanos),
-          gate.unledNanos() / Math.max(1, group.node().factor() / 4));
+          Math.max(gate.oldestRequestAgeNanos(), refusedNanos),
+          gate.nanosSinceLeaderContact() / Math.max(1, group.node().electionTimeoutFactor() / 4));
     }
   }
 
   /**
    * Updates the counts of consecutive rounds in which the Ratis server was stuck or without a
    * leader for too long.
+   *
    * @param led whether a leader is known
    * @param busyNanos for how long the server has not finished its current work
    * @param unledNanos the time since the last request from a leader; 0 on the leader
    */
-  void look(boolean led, long currentTerm, long busyNanos, long unledNanos) {
+  void recordProgress(boolean led, long currentTerm, long busyNanos, long unledNanos) {
     long now = clock.nanoTime();
     if (currentTerm != term) {
       term = currentTerm;
@@ -115,15 +119,16 @@ public final class HangCheck {
   /**
    * Returns the reason why the Ratis server must be restarted now, or empty if it need not be. The
    * caller must do the restart.
+   *
    * @param others queries the other voters, and yields a reason if this node should be in contact
-   * with a leader
+   *     with a leader
    */
-  Optional<String> find(Supplier<CompletableFuture<Optional<String>>> others) {
+  Optional<String> reasonToRestart(Supplier<CompletableFuture<Optional<String>>> others) {
     Optional<String> reason = Optional.empty();
     if (busyRounds >= HUNG_ROUNDS) {
       reason = Optional.of("The quorum's server hangs on this node");
     } else if (unledRounds >= HUNG_ROUNDS) {
-      reason = ask(others);
+      reason = pollOtherVoters(others);
     }
     if (reason.isPresent()) {
       patienceNanos = Math.min(2 * patienceNanos, Math.max(hungNanos, MAX_PATIENCE_NANOS));
@@ -134,7 +139,7 @@ public final class HangCheck {
     return reason;
   }
 
-  private Optional<String> ask(Supplier<CompletableFuture<Optional<String>>> others) {
+  private Optional<String> pollOtherVoters(Supplier<CompletableFuture<Optional<String>>> others) {
     CompletableFuture<Optional<String>> pending = asked;
     if (pending == null) {
       if (clock.nanoTime() - askedNanos >= ASK_AGAIN_NANOS) {

@@ -40,12 +40,13 @@ final class LeaderDisk {
    * Returns whether the leader's next entry has remained unflushed for a long time, and for much
    * longer than on the other voters. Returns true once, and again each time that the same wait has
    * elapsed.
+   *
    * @param flushed the index of the last entry that is on the disk
    * @param last the index of the last entry in the log
    * @param isOnOthers whether a majority without this node has the entry after the flushed one
    * @param factor lengthens the allowed wait, as it does the election timeouts
    */
-  boolean hangs(long flushed, long last, boolean isOnOthers, int factor, long nowNanos) {
+  boolean isLeaderDiskHung(long flushed, long last, boolean isOnOthers, int factor, long nowNanos) {
     if (flushed >= last) {
       waits = false;
       return false;
@@ -70,7 +71,7 @@ final class LeaderDisk {
   }
 
   /** Resets the measurement of the disk's delay. Called while this node is not the leader. */
-  void forget() {
+  void reset() {
     waits = false;
   }
 
@@ -78,17 +79,17 @@ final class LeaderDisk {
    * Returns whether this node is the leader and should transfer its leadership because its disk
    * hangs. The supervisor calls this in each round.
    */
-  boolean hangs(RaftServer.Division division, int factor, long nowNanos) {
+  boolean isLeaderDiskHung(RaftServer.Division division, int factor, long nowNanos) {
     TermIndex last =
         division.getInfo().isLeader() ? division.getRaftLog().getLastEntryTermIndex() : null;
     if (last == null) {
-      forget();
+      reset();
       return false;
     }
     long flushed = division.getRaftLog().getFlushIndex();
     boolean isOnOthers =
         flushed < last.getIndex()
             && ReplicationProgress.isOnMajorityOfOthers(division, flushed + 1);
-    return hangs(flushed, last.getIndex(), isOnOthers, factor, nowNanos);
+    return isLeaderDiskHung(flushed, last.getIndex(), isOnOthers, factor, nowNanos);
   }
 }

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * the longest log, since it would not vote for the others; ties go to the lowest id. The other
  * voters keep to Raft's timeout, because a lost election makes all voters wait again. A leader that
  * this node could never reach is not considered dead.
+ *
  * <p>The early election needs a majority like any other. It skips the pre-vote, so reads must not
  * rely on a leader's lease. Only the supervisor's thread may use this class, except for the
  * callbacks of the calls.
@@ -95,8 +96,9 @@ final class LeaderWatch {
 
   /**
    * Creates a watch that is not connected to any leader yet.
+   *
    * @param responseTimeoutMs another voter that does not respond within this time is not expected
-   * to start an election
+   *     to start an election
    */
   LeaderWatch(QuorumMember self, MembershipRpc rpc, Clock clock, long responseTimeoutMs) {
     this.self = self;
@@ -110,35 +112,35 @@ final class LeaderWatch {
    * process has ended and this node is the best candidate. The supervisor calls this periodically
    * and after each event in the Raft group.
    */
-  void look(RatisGroup kept, RaftServer.Division division) {
+  void checkLeaderProcess(RatisGroup kept, RaftServer.Division division) {
     RaftPeerId leader = division.getInfo().getLeaderId();
     long term = division.getInfo().getCurrentTerm();
     boolean stands = division.getInfo().getCurrentRole() == RaftPeerRole.FOLLOWER;
     Watched now = watched;
     if (leader == null || !stands || leader.equals(kept.node().id())) {
-      end();
+      cancelWatch();
       return;
     }
     if (now == null || !now.leader.equals(leader) || now.term != term) {
-      end();
-      begin(kept, division, new Watched(leader, term, false));
+      cancelWatch();
+      openWatchCall(kept, division, new Watched(leader, term, false));
       return;
     }
     if (now.end == End.BROKEN && clock.nanoTime() - now.endNanos >= AGAIN_NANOS) {
-      begin(kept, division, new Watched(leader, term, now.reached));
-    } else if (now.end == End.GONE && !now.stood && isFirst(kept, division, now)) {
+      openWatchCall(kept, division, new Watched(leader, term, now.reached));
+    } else if (now.end == End.GONE && !now.stood && isBestCandidate(kept, division, now)) {
       now.stood = true;
       QuorumLogger.LOG.info("Node {} leads no more: it has ended", PeerNames.nodeId(leader));
-      kept.call(() -> stand(division, leader));
+      kept.submitRatisCall(() -> startElectionNow(division, leader));
     }
   }
 
-  private void begin(RatisGroup kept, RaftServer.Division division, Watched begun) {
+  private void openWatchCall(RatisGroup kept, RaftServer.Division division, Watched begun) {
     var peer = division.getRaftConf().getPeer(begun.leader, RaftPeerRole.FOLLOWER);
     if (peer == null) {
       return;
     }
-    QuorumMember member = rpc.addresses().of(PeerNames.member(peer));
+    QuorumMember member = rpc.addresses().withCurrentAddress(PeerNames.member(peer));
     begun.call =
         rpc.watch(
             member.host(),
@@ -148,16 +150,16 @@ final class LeaderWatch {
                 begun.reached = true;
                 checkReachable(kept, begun, member, 1);
               } else {
-                ended(kept, begun, End.BROKEN);
+                recordWatchEnd(kept, begun, End.BROKEN);
               }
             });
     watched = begun;
   }
 
-  private void ended(RatisGroup kept, Watched watched, End end) {
+  private void recordWatchEnd(RatisGroup kept, Watched watched, End end) {
     watched.endNanos = clock.nanoTime();
     watched.end = end;
-    kept.wake();
+    kept.wakeSupervisor();
   }
 
   /**
@@ -167,16 +169,16 @@ final class LeaderWatch {
    */
   private void checkReachable(RatisGroup kept, Watched broken, QuorumMember member, int attempt) {
     var _ =
-        rpc.ask(member.host(), member.port(), greeting(kept), REACHABLE_TIMEOUT_MS)
+        rpc.sendRequest(member.host(), member.port(), greeting(kept), REACHABLE_TIMEOUT_MS)
             .whenComplete((response, failure) -> {
               if (failure == null) {
-                ended(kept, broken, End.BROKEN);
+                recordWatchEnd(kept, broken, End.BROKEN);
               } else if (MembershipRpc.isRefusedConnection(failure)) {
-                ended(kept, broken, End.GONE);
-              } else if (attempt < MAX_ATTEMPTS && !MembershipRpc.isLate(failure)) {
+                recordWatchEnd(kept, broken, End.GONE);
+              } else if (attempt < MAX_ATTEMPTS && !MembershipRpc.isTimeout(failure)) {
                 checkReachable(kept, broken, member, attempt + 1);
               } else {
-                ended(kept, broken, End.BROKEN);
+                recordWatchEnd(kept, broken, End.BROKEN);
               }
             });
   }
@@ -185,26 +187,27 @@ final class LeaderWatch {
    * Returns whether this node is the voter that should start the early election. Returns false
    * while the other voters' responses are outstanding.
    */
-  private boolean isFirst(RatisGroup kept, RaftServer.Division division, Watched gone) {
+  private boolean isBestCandidate(RatisGroup kept, RaftServer.Division division, Watched gone) {
     CompletableFuture<Boolean> asked = gone.first;
     if (asked == null) {
-      asked = askOthers(kept, division, gone.leader);
+      asked = compareWithOtherVoters(kept, division, gone.leader);
       gone.first = asked;
-      var _ = asked.thenRun(kept::wake);
+      var _ = asked.thenRun(kept::wakeSupervisor);
     }
     return asked.getNow(false);
   }
 
-  private CompletableFuture<Boolean> askOthers(
+  private CompletableFuture<Boolean> compareWithOtherVoters(
       RatisGroup kept, RaftServer.Division division, RaftPeerId gone) {
     LogEnd own = LogEnd.of(division);
     CompletableFuture<Boolean> first = CompletableFuture.completedFuture(true);
     for (QuorumMember voter :
-        rpc.addresses().of(PeerNames.members(division.getRaftConf().getCurrentPeers()))) {
+        rpc.addresses()
+            .withCurrentAddress(PeerNames.members(division.getRaftConf().getCurrentPeers()))) {
       if (voter.nodeId() != self.nodeId() && !PeerNames.peerId(voter).equals(gone)) {
         CompletableFuture<Boolean> afterThis =
-            rpc.ask(voter.host(), voter.port(), greeting(kept), responseTimeoutMs)
-                .handle((response, failure) -> !goesFirst(voter, response, failure, own));
+            rpc.sendRequest(voter.host(), voter.port(), greeting(kept), responseTimeoutMs)
+                .handle((response, failure) -> !isBetterCandidate(voter, response, failure, own));
         first = first.thenCombine(afterThis, Boolean::logicalAnd);
       }
     }
@@ -216,10 +219,10 @@ final class LeaderWatch {
    * log or else a lower id. An unreachable or late voter has none; a voter whose response was lost
    * counts as having an equal log.
    */
-  private boolean goesFirst(
+  private boolean isBetterCandidate(
       QuorumMember other, @Nullable Response response, @Nullable Throwable failure, LogEnd own) {
     if (failure != null
-        && (MembershipRpc.isRefusedConnection(failure) || MembershipRpc.isLate(failure))) {
+        && (MembershipRpc.isRefusedConnection(failure) || MembershipRpc.isTimeout(failure))) {
       return false;
     }
     int order = response == null ? 0 : response.logEnd().compareTo(own);
@@ -235,7 +238,7 @@ final class LeaderWatch {
    * leader. The request carries this node's own last entry, because Ratis accepts it only for its
    * own term.
    */
-  static void stand(RaftServer.Division division, RaftPeerId leader) {
+  static void startElectionNow(RaftServer.Division division, RaftPeerId leader) {
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
     try {
       var _ =
@@ -267,7 +270,7 @@ final class LeaderWatch {
     return now != null && now.end == End.NONE && Objects.requireNonNull(now.call).isOpen();
   }
 
-  void end() {
+  void cancelWatch() {
     Watched now = watched;
     watched = null;
     if (now != null) {

@@ -58,15 +58,16 @@ public final class LostMajority {
 
   /**
    * Reads the metadata directory of a stopped node, in preparation for a re-bootstrap.
+   *
    * @return empty if the directory belongs to no quorum, or has no Raft log yet
    * @throws IOException if the directory is another node's, or corrupt; the message is for the
-   * operator
+   *     operator
    */
   public static Optional<LostMajority> read(World world, RatisOptions options) throws IOException {
     RatisGlobals.configure();
     try (MembershipRpc rpc = new MembershipRpc(world.clock(), options)) {
-      Optional<ClusterFile> known = new Bootstrap(options, options.self(), rpc).remembered();
-      if (known.isEmpty() || !known.get().hasState(options.directory())) {
+      Optional<ClusterFile> known = new Bootstrap(options, options.self(), rpc).readClusterFile();
+      if (known.isEmpty() || !known.get().hasRaftFiles(options.directory())) {
         return Optional.empty();
       }
       ClusterFile cluster = known.get();
@@ -83,7 +84,7 @@ public final class LostMajority {
    * Contacts each other voter, and returns whether it is down, running with an empty directory, or
    * running otherwise.
    */
-  public List<Other> others() {
+  public List<Other> probeOtherVoters() {
     Map<Integer, Voter> byNode = new LinkedHashMap<>();
     stored.voters().forEach(each -> byNode.put(each.nodeId(), Voter.of(each)));
     options.voters().stream()
@@ -95,7 +96,8 @@ public final class LostMajority {
     try (MembershipRpc rpc = new MembershipRpc(world.clock(), options)) {
       responses =
           new ControllerDiscovery(options, rpc)
-              .greetPatiently(MembershipQuery.of(Kind.GREET, cluster, options.self()), voters)
+              .queryControllersWithLongTimeout(
+                  MembershipQuery.of(Kind.GREET, cluster, options.self()), voters)
               .join();
     }
     List<Other> others = new ArrayList<>();
@@ -103,14 +105,14 @@ public final class LostMajority {
       Response response = responses.get(voter);
       State state =
           response == null
-              ? (listens(voter) ? State.RUNNING : State.SILENT)
+              ? (isListening(voter) ? State.RUNNING : State.SILENT)
               : (response.clusterId().isEmpty() ? State.EMPTY : State.RUNNING);
       others.add(new Other(voter.nodeId(), voter.host(), voter.port(), state));
     }
     return others;
   }
 
-  private boolean listens(Voter voter) {
+  private boolean isListening(Voter voter) {
     InetSocketAddress address = InetSocketAddress.createUnresolved(voter.host(), voter.port());
     return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
@@ -125,20 +127,21 @@ public final class LostMajority {
    * higher epoch has the newer metadata.
    */
   public long lastEpoch() {
-    return stored.end().term();
+    return stored.logEnd().term();
   }
 
   /**
    * Returns the index of the last entry in this node's Raft log. Of two nodes with the same last
    * epoch, the one with the higher index has the newer metadata.
    */
-  public long lastEntry() {
-    return stored.end().index();
+  public long lastEntryIndex() {
+    return stored.logEnd().index();
   }
 
   /**
    * Re-bootstraps the cluster from this directory, with this node as its only voter; the other
    * nodes join later. A crash before this returns leaves everything as it was.
+   *
    * @return the new generation's number, which is 1 for a cluster's first re-bootstrap
    */
   public int rebootstrap() throws IOException {

@@ -39,11 +39,13 @@ import org.slf4j.Logger;
 /**
  * Changes the quorum's members on the leader, one change at a time. Each is a compare-and-set of
  * Raft's configuration, and calls block until it is committed.
+ *
  * <p>No single change turns a voter into an observer (a listener in Ratis) or the reverse. During
  * such a change a newly elected node could not lead: Ratis (3.3.0) tries to replicate to that
  * member in both roles, and fails. So the node is removed between its two roles. A node that has
  * lost its vote, or is between roles when the leader changes, requests to join as an observer (see
  * {@link QuorumSupervisor}).
+ *
  * <p>A leader may keep replicating to a removed member, because Ratis (3.3.0) restarts a sender
  * that fails during the removal. That leader then fails to add the member again, and every later
  * change too, since the failed one is never rolled back. So it transfers its leadership, or
@@ -72,6 +74,7 @@ final class MemberChanges {
 
   /**
    * Creates the object through which this node changes the members while it leads.
+   *
    * @param group supplies the Raft group, which exists by the time that a change is requested
    */
   MemberChanges(
@@ -84,11 +87,11 @@ final class MemberChanges {
 
   private record Configuration(List<QuorumMember> voters, List<QuorumMember> listeners) {
     boolean hasVoter(QuorumMember member) {
-      return voters.stream().anyMatch(voter -> PeerNames.same(voter, member));
+      return voters.stream().anyMatch(voter -> PeerNames.isSameMember(voter, member));
     }
 
     boolean hasListener(QuorumMember member) {
-      return listeners.stream().anyMatch(listener -> PeerNames.same(listener, member));
+      return listeners.stream().anyMatch(listener -> PeerNames.isSameMember(listener, member));
     }
 
     Optional<QuorumMember> voter(int nodeId) {
@@ -100,16 +103,17 @@ final class MemberChanges {
    * Handles a node's request to join. A new node becomes an observer, and an observer may change
    * its address. An observer that asks for a vote is promoted once it has caught up, if it was
    * invited or replaces the same node's voter with another directory.
+   *
    * @param invited whether the node is entitled to a vote without replacing a former voter
    */
   void join(QuorumMember member, boolean vote, boolean invited) throws IOException {
-    begin();
+    lockForChange();
     try {
       Configuration now = configuration();
       if (now.hasVoter(member)) {
         return;
       }
-      checkNotRunning(now, member);
+      checkNoDuplicateNodeRunning(now, member);
       if (!now.listeners().contains(member)) {
         addListener(now, member);
       } else if (vote && (invited || now.voter(member.nodeId()).isPresent())) {
@@ -129,12 +133,12 @@ final class MemberChanges {
     if (hasMoved) {
       // Ratis ignores a change of only the address, so the member leaves first.
       LOG.info("Node {} has the new address {}:{}", member.nodeId(), member.host(), member.port());
-      change(now, others);
+      commitConfiguration(now, others);
     }
-    PeerAddresses.use(world, node, PeerNames.peer(member, RaftPeerRole.LISTENER));
+    PeerAddresses.updateAddress(world, node, PeerNames.peer(member, RaftPeerRole.LISTENER));
     List<QuorumMember> listeners = new ArrayList<>(others.listeners());
     listeners.add(member);
-    change(hasMoved ? others : now, new Configuration(now.voters(), listeners));
+    commitConfiguration(hasMoved ? others : now, new Configuration(now.voters(), listeners));
   }
 
   /**
@@ -142,14 +146,15 @@ final class MemberChanges {
    * machines with one node id would replace each other forever. A member at the same address is
    * ignored: that is the joining node itself, with its former disk.
    */
-  private void checkNotRunning(Configuration now, QuorumMember member) throws MembershipException {
+  private void checkNoDuplicateNodeRunning(Configuration now, QuorumMember member)
+      throws MembershipException {
     Stream<QuorumMember> sameNode =
         Stream.concat(now.voters().stream(), now.listeners().stream())
             .filter(other ->
                 other.nodeId() == member.nodeId()
                     && (other.port() != member.port() || !other.host().equals(member.host())));
     Optional<QuorumMember> running = sameNode.filter(progress::isReachable).findFirst();
-    if (running.isPresent() && PeerNames.same(running.get(), member)) {
+    if (running.isPresent() && PeerNames.isSameMember(running.get(), member)) {
       throw new MembershipException(
           Reason.NOT_NOW,
           "node %s gets its new address when %s:%s has been silent for some seconds"
@@ -173,7 +178,7 @@ final class MemberChanges {
    * the voter with the same node id and another directory, if there is one.
    */
   void addVoter(QuorumMember member) throws IOException {
-    begin();
+    lockForChange();
     try {
       Configuration now = configuration();
       if (now.hasVoter(member)) {
@@ -193,7 +198,9 @@ final class MemberChanges {
           Reason.BOUNDS, "There are %s voters already".formatted(now.voters().size()));
     }
     Optional<QuorumMember> follower =
-        now.listeners().stream().filter(listener -> PeerNames.same(listener, member)).findFirst();
+        now.listeners().stream()
+            .filter(listener -> PeerNames.isSameMember(listener, member))
+            .findFirst();
     if (follower.isEmpty()) {
       throw new MembershipException(
           Reason.NOT_NOW,
@@ -209,9 +216,10 @@ final class MemberChanges {
     voters.add(follower.get());
     Configuration between =
         new Configuration(
-            now.voters(), without(now.listeners(), listener -> PeerNames.same(listener, member)));
-    change(now, between);
-    change(between, new Configuration(voters, between.listeners()));
+            now.voters(),
+            without(now.listeners(), listener -> PeerNames.isSameMember(listener, member)));
+    commitConfiguration(now, between);
+    commitConfiguration(between, new Configuration(voters, between.listeners()));
   }
 
   /**
@@ -219,14 +227,15 @@ final class MemberChanges {
    * node is running, it then requests to join as an observer.
    */
   void removeVoter(int nodeId, UUID directoryId) throws IOException {
-    begin();
+    lockForChange();
     try {
       Configuration now = configuration();
-      QuorumMember removed = existing(now, nodeId, directoryId);
-      change(
+      QuorumMember removed = requireRemovableVoter(now, nodeId, directoryId);
+      commitConfiguration(
           now,
           new Configuration(
-              without(now.voters(), voter -> PeerNames.same(voter, removed)), now.listeners()));
+              without(now.voters(), voter -> PeerNames.isSameMember(voter, removed)),
+              now.listeners()));
     } finally {
       changing.unlock();
     }
@@ -236,11 +245,11 @@ final class MemberChanges {
    * Returns the voter with this node id and directory id. Throws if there is no such voter, or if
    * it is the only one and so cannot be removed.
    */
-  QuorumMember existing(int nodeId, UUID directoryId) throws IOException {
-    return existing(configuration(), nodeId, directoryId);
+  QuorumMember requireRemovableVoter(int nodeId, UUID directoryId) throws IOException {
+    return requireRemovableVoter(configuration(), nodeId, directoryId);
   }
 
-  private static QuorumMember existing(Configuration now, int nodeId, UUID directoryId)
+  private static QuorumMember requireRemovableVoter(Configuration now, int nodeId, UUID directoryId)
       throws MembershipException {
     QuorumMember voter =
         now.voter(nodeId)
@@ -255,7 +264,7 @@ final class MemberChanges {
     return voter;
   }
 
-  private void begin() throws IOException {
+  private void lockForChange() throws IOException {
     if (!node.isReadyLeader()) {
       throw new NotLeadingException("This node does not lead the quorum");
     }
@@ -281,7 +290,7 @@ final class MemberChanges {
     return members.stream().filter(dropped.negate()).toList();
   }
 
-  private void change(Configuration from, Configuration to) throws IOException {
+  private void commitConfiguration(Configuration from, Configuration to) throws IOException {
     SetConfigurationRequest.Arguments arguments =
         SetConfigurationRequest.Arguments.newBuilder()
             .setServersInCurrentConf(peers(from.voters(), RaftPeerRole.FOLLOWER))
@@ -304,19 +313,19 @@ final class MemberChanges {
                       arguments))
               .join();
     } catch (CompletionException e) {
-      throw refusal(JavaUtils.unwrapCompletionException(e));
+      throw translateFailure(JavaUtils.unwrapCompletionException(e));
     } catch (RuntimeException e) {
-      throw refusal(e);
+      throw translateFailure(e);
     } finally {
       limit.cancel();
     }
     if (!reply.isSuccess()) {
-      throw refusal(reply.getException());
+      throw translateFailure(reply.getException());
     }
     stuck = false;
   }
 
-  private IOException refusal(Throwable failure) {
+  private IOException translateFailure(Throwable failure) {
     if (failure instanceof ReconfigurationInProgressException) {
       return new MembershipException(
           Reason.NOT_NOW, "Another change of the quorum's members is under way");
@@ -333,7 +342,7 @@ final class MemberChanges {
       return new IOException("This node stopped to lead before the change was known", failure);
     }
     if (failure instanceof RuntimeException defect) {
-      return new MembershipException(Reason.NOT_NOW, leadNoLonger(defect));
+      return new MembershipException(Reason.NOT_NOW, stepDownAfterFailedChange(defect));
     }
     return new IOException("The change of members failed: " + failure.getMessage(), failure);
   }
@@ -342,7 +351,7 @@ final class MemberChanges {
    * Ends this node's leadership after Ratis failed to change the members, by a transfer or, for an
    * only voter, a restart of Raft. Returns the message for the requester.
    */
-  private String leadNoLonger(RuntimeException failure) {
+  private String stepDownAfterFailedChange(RuntimeException failure) {
     if (stuck) {
       LOG.info("The quorum's members can still not be changed: {}", failure.getMessage());
     } else {
@@ -356,7 +365,7 @@ final class MemberChanges {
       group.get().restartSoon();
       return "This leader could not change the members, and restarts Raft";
     }
-    return group.get().handOver()
+    return group.get().transferLeadership()
         ? "This leader could not change the members, and leads no longer"
         : "This leader cannot change the members, and no other voter is ready to lead";
   }

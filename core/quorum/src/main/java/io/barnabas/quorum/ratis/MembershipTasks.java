@@ -75,12 +75,13 @@ final class MembershipTasks {
    * Polls the voters to check whether they belong to another cluster, or to another generation of
    * this one. Call it while no leader is known, and always after a re-bootstrap, because the
    * earlier generation may still be running.
+   *
    * @param led whether a leader is known
    * @param abandoned whether there has been no leader for longer than a controller's restart takes
    * @return a possible reason why there is no leader, or empty if the responses show none or are
-   * outstanding
+   *     outstanding
    * @throws IOException if this node must stop, because most voters belong to another cluster or
-   * another generation has replaced its own
+   *     another generation has replaced its own
    */
   Optional<String> checkAgreement(ClusterFile cluster, boolean led, boolean abandoned)
       throws IOException {
@@ -91,9 +92,10 @@ final class MembershipTasks {
         greetedNanos = nowNanos;
         greetings =
             bootstrap
-                .greetings()
-                .greet(
-                    MembershipQuery.of(Kind.GREET, cluster, self), bootstrap.greetings().named());
+                .discovery()
+                .queryControllers(
+                    MembershipQuery.of(Kind.GREET, cluster, self),
+                    bootstrap.discovery().configuredControllers());
       }
       return Optional.empty();
     }
@@ -106,7 +108,7 @@ final class MembershipTasks {
     if (abandoned) {
       refuseIfRebootstrapped(cluster, responses);
     }
-    return led ? Optional.empty() : bootstrap.disagreement(cluster, responses);
+    return led ? Optional.empty() : bootstrap.checkForOtherClusters(cluster, responses);
   }
 
   /**
@@ -116,10 +118,10 @@ final class MembershipTasks {
    */
   private void refuseIfOverruled(ClusterFile cluster, Map<RatisOptions.Voter, Response> responses)
       throws IOException {
-    Optional<Response> earlier = Bootstrap.overruling(cluster, responses.values());
+    Optional<Response> earlier = Bootstrap.findOverrulingController(cluster, responses.values());
     if (earlier.isPresent()) {
       ClusterFile.declareRestored(options.directory());
-      throw new IOException(Rejoin.earlierOneServes(earlier.get().self().nodeId()));
+      throw new IOException(Rejoin.overruledBootstrapMessage(earlier.get().self().nodeId()));
     }
   }
 
@@ -146,16 +148,16 @@ final class MembershipTasks {
    * waiting for their backoff. A member that is down finds this node when it starts. Observers
    * announce nothing, because only the leader calls them, and it has no backoff.
    */
-  void tellMembers(ClusterFile cluster, RaftConfiguration members) {
+  void announceStartToMembers(ClusterFile cluster, RaftConfiguration members) {
     if (members.getPeer(PeerNames.peerId(self), RaftPeerRole.FOLLOWER) == null) {
       return;
     }
     MembershipQuery here = MembershipQuery.of(Kind.HERE, cluster, self);
     for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
       for (QuorumMember member :
-          rpc.addresses().of(PeerNames.members(members.getCurrentPeers(role)))) {
+          rpc.addresses().withCurrentAddress(PeerNames.members(members.getCurrentPeers(role)))) {
         if (member.nodeId() != self.nodeId()) {
-          var _ = rpc.ask(member.host(), member.port(), here, ASK_TIMEOUT_MS);
+          var _ = rpc.sendRequest(member.host(), member.port(), here, ASK_TIMEOUT_MS);
         }
       }
     }
@@ -164,10 +166,11 @@ final class MembershipTasks {
   /**
    * Sends a request to join the quorum to every possible leader, or collects the result of the
    * previous request. Never blocks.
+   *
    * @param invited whether this node is entitled to a vote
    * @return the reason if the request was refused, and otherwise empty
    */
-  Optional<String> join(
+  Optional<String> pollJoinRequest(
       ClusterFile cluster, @Nullable RaftConfiguration members, boolean vote, boolean invited) {
     CompletableFuture<String> asked = joining;
     long nowNanos = world.clock().nanoTime();
@@ -175,7 +178,7 @@ final class MembershipTasks {
       if (nowNanos - askedToJoinNanos >= (granted ? AGAIN_NANOS : JOIN_AGAIN_NANOS)) {
         askedToJoinNanos = nowNanos;
         MembershipQuery follow = MembershipQuery.of(Kind.JOIN, cluster, self);
-        joining = askLeader(members, vote ? follow.withVote(invited) : follow);
+        joining = sendToPossibleLeaders(members, vote ? follow.withVote(invited) : follow);
       }
       return Optional.empty();
     }
@@ -199,13 +202,16 @@ final class MembershipTasks {
    * Checks whether voters have moved to new addresses, and makes Ratis send to the members' current
    * addresses.
    */
-  void followAddresses(RatisGroup group) {
+  void refreshMemberAddresses(RatisGroup group) {
     RaftConfiguration members = Objects.requireNonNull(group.node().configuration());
     MembershipQuery greeting = MembershipQuery.of(Kind.GREET, group.cluster(), self);
     List<QuorumMember> voters = PeerNames.members(members.getCurrentPeers());
     rpc.addresses()
-        .check(voters, voter -> rpc.ask(voter.host(), voter.port(), greeting, MOVE_TIMEOUT_MS));
-    PeerAddresses.follow(world, group.node(), members, rpc.addresses().of(voters));
+        .confirmMovedVoters(
+            voters,
+            voter -> rpc.sendRequest(voter.host(), voter.port(), greeting, MOVE_TIMEOUT_MS));
+    PeerAddresses.updateMemberAddresses(
+        world, group.node(), members, rpc.addresses().withCurrentAddress(voters));
   }
 
   /**
@@ -213,13 +219,16 @@ final class MembershipTasks {
    * there are bootstrap servers. Otherwise, with empty directories, they would not learn of this
    * cluster and would bootstrap a second one. Only the leader calls this.
    */
-  void remindBootstrapServers(ClusterFile cluster, RaftConfiguration members) {
+  void greetBootstrapServersIfDue(ClusterFile cluster, RaftConfiguration members) {
     long nowNanos = world.clock().nanoTime();
     if (options.hasBootstrapServers()
         && options.voters().size() < members.getCurrentPeers().size()
         && nowNanos - remindedNanos >= AGAIN_NANOS) {
       remindedNanos = nowNanos;
-      var _ = bootstrap.greetings().greet(MembershipQuery.of(Kind.GREET, cluster, self), List.of());
+      var _ =
+          bootstrap
+              .discovery()
+              .queryControllers(MembershipQuery.of(Kind.GREET, cluster, self), List.of());
     }
   }
 
@@ -227,7 +236,7 @@ final class MembershipTasks {
    * Returns the start of the log line for a node that is requesting to join. The node may already
    * be an observer, which repeats the request when it has lost contact with the leader.
    */
-  String waitsFor(RaftConfiguration members) {
+  String joinWaitMessage(RaftConfiguration members) {
     return PeerNames.contains(members.getCurrentPeers(RaftPeerRole.LISTENER), self)
         ? "Waiting for the active controller"
         : "Not a member of the quorum yet";
@@ -235,37 +244,40 @@ final class MembershipTasks {
 
   /**
    * Queries the other voters to find out why this voter has no contact with a leader.
+   *
    * @return a description of the fault; empty if too few voters run, or if this node is no longer a
-   * voter
+   *     voter
    */
-  CompletableFuture<Optional<String>> askForLeader(ClusterFile cluster, RaftConfiguration members) {
+  CompletableFuture<Optional<String>> diagnoseMissingLeader(
+      ClusterFile cluster, RaftConfiguration members) {
     return greetVoters(MembershipQuery.of(Kind.GREET, cluster, self), members)
-        .thenApply(responses -> whyUnled(cluster.generation(), responses));
+        .thenApply(responses -> explainMissingLeader(cluster.generation(), responses));
   }
 
   /**
    * Sends this node's last committed entry to all voters, so that the leader among them compares it
    * with its log. Returns their responses.
    */
-  CompletableFuture<Collection<Response>> askToCompare(RatisGroup group, Claim claim) {
+  CompletableFuture<Collection<Response>> requestLogComparison(RatisGroup group, Claim claim) {
     return greetVoters(
-        MembershipQuery.of(Kind.GREET, group.cluster(), self).with(claim),
+        MembershipQuery.of(Kind.GREET, group.cluster(), self).withClaim(claim),
         group.node().configuration());
   }
 
   private CompletableFuture<Collection<Response>> greetVoters(
       MembershipQuery query, @Nullable RaftConfiguration members) {
     return bootstrap
-        .greetings()
-        .greet(
+        .discovery()
+        .queryControllers(
             query, possibleVoters(members).stream().map(RatisOptions.Voter::of).distinct().toList())
         .thenApply(Map::values);
   }
 
-  private Optional<String> whyUnled(Generation generation, Collection<Response> responses) {
+  private Optional<String> explainMissingLeader(
+      Generation generation, Collection<Response> responses) {
     Optional<Response> leader =
         responses.stream()
-            .filter(response -> response.leads() && response.isOf(generation))
+            .filter(response -> response.leads() && response.belongsToGeneration(generation))
             .findFirst();
     if (leader.isPresent()) {
       return leader
@@ -274,7 +286,7 @@ final class MembershipTasks {
               "Node %s leads the controllers, but does not reach this node at %s:%s"
                   .formatted(response.self().nodeId(), self.host(), self.port()));
     }
-    return Bootstrap.isServed(generation, responses, Optional.of(self))
+    return Bootstrap.hasRunningMajority(generation, responses, Optional.of(self))
         ? Optional.of("Most controllers run, but elect no leader")
         : Optional.empty();
   }
@@ -283,7 +295,8 @@ final class MembershipTasks {
    * Sends a request to every node that may be the leader. The future completes with an empty string
    * as soon as one node has executed it, and otherwise with the reason why none did.
    */
-  CompletableFuture<String> askLeader(@Nullable RaftConfiguration members, MembershipQuery query) {
+  CompletableFuture<String> sendToPossibleLeaders(
+      @Nullable RaftConfiguration members, MembershipQuery query) {
     CompletableFuture<String> outcome = new CompletableFuture<>();
     Map<Integer, CompletableFuture<Optional<Response>>> asked = new LinkedHashMap<>();
     List<QuorumMember> voters = possibleVoters(members);
@@ -291,7 +304,7 @@ final class MembershipTasks {
       asked.computeIfAbsent(
           voter.nodeId(),
           id ->
-              rpc.ask(voter.host(), voter.port(), query, ASK_TIMEOUT_MS)
+              rpc.sendRequest(voter.host(), voter.port(), query, ASK_TIMEOUT_MS)
                   .handle((response, failure) -> Optional.ofNullable(response)));
     }
     for (CompletableFuture<Optional<Response>> pending : asked.values()) {
@@ -306,7 +319,8 @@ final class MembershipTasks {
         CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
             .thenRun(() ->
                 outcome.complete(
-                    refusal(asked.values()).orElseGet(() -> noneCanBeReached(voters))));
+                    refusal(asked.values())
+                        .orElseGet(() -> unreachableControllersMessage(voters))));
     return outcome;
   }
 
@@ -323,7 +337,7 @@ final class MembershipTasks {
     return refusal;
   }
 
-  private static String noneCanBeReached(List<QuorumMember> voters) {
+  private static String unreachableControllersMessage(List<QuorumMember> voters) {
     return voters.stream()
         .map(voter -> "%s@%s:%s".formatted(voter.nodeId(), voter.host(), voter.port()))
         .distinct()
@@ -333,9 +347,10 @@ final class MembershipTasks {
   private List<QuorumMember> possibleVoters(@Nullable RaftConfiguration members) {
     List<QuorumMember> voters = new ArrayList<>();
     if (members != null) {
-      voters.addAll(rpc.addresses().of(PeerNames.members(members.getCurrentPeers())));
+      voters.addAll(
+          rpc.addresses().withCurrentAddress(PeerNames.members(members.getCurrentPeers())));
     }
-    voters.addAll(bootstrap.greetings().namedMembers());
+    voters.addAll(bootstrap.discovery().configuredControllersAsMembers());
     voters.removeIf(voter -> voter.nodeId() == self.nodeId());
     return voters;
   }

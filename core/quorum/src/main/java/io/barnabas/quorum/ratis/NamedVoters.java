@@ -32,10 +32,11 @@ final class NamedVoters {
   /**
    * Logs a warning, once for each difference, if the quorum's voters are not those in
    * controller.quorum.voters.
+   *
    * @param real the quorum's voters
    * @param invited the nodes that become voters as soon as they have joined
    */
-  void compare(List<Integer> real, List<Integer> invited) {
+  void warnIfVotersDiffer(List<Integer> real, List<Integer> invited) {
     List<Integer> coming =
         Stream.concat(real.stream(), invited.stream()).distinct().sorted().toList();
     if (!named.isEmpty() && !coming.equals(named) && !real.equals(told)) {
@@ -54,7 +55,7 @@ final class NamedVoters {
    * Logs that this controller is not a voter. The line is not repeated until the node has been a
    * voter again.
    */
-  void lacksVote(int self) {
+  void logNotVoterOnce(int self) {
     if (!hasToldOfNoVote) {
       LOG.info(
           "This node has the controller role but is no voter, so it is a spare. To make it a voter"

@@ -49,7 +49,7 @@ final class QuorumSupervisor {
    * The maximum number of nodes whose first request wakes the supervisor. It is larger than any
    * number of voters.
    */
-  private static final int MOST_HEARD_OF = 64;
+  private static final int MAX_REMEMBERED_REQUESTERS = 64;
 
   private static final long REMOVE_PATIENCE_NANOS = 10_000_000_000L;
 
@@ -73,7 +73,7 @@ final class QuorumSupervisor {
 
   // Under the monitor.
   private boolean closed;
-  private boolean heard;
+  private boolean onMembershipRequest;
   private final Set<Integer> heardOf = new HashSet<>();
   private @Nullable RatisGroup group;
   private @Nullable ReplicationProgress progress;
@@ -118,10 +118,10 @@ final class QuorumSupervisor {
   }
 
   /** Reads the cluster file and the Raft log. */
-  void recall() throws IOException {
-    remembered = bootstrap.remembered();
+  void loadStoredState() throws IOException {
+    remembered = bootstrap.readClusterFile();
     if (remembered.isPresent()) {
-      returning.recall(remembered.get());
+      returning.loadStoredLog(remembered.get());
     }
   }
 
@@ -134,8 +134,9 @@ final class QuorumSupervisor {
    * Starts the Raft group, waiting for disk space if necessary, and hands it to the supervisor's
    * thread for monitoring.
    */
-  void keep(RatisGroup kept, ReplicationProgress itsProgress) throws IOException {
-    fullDisk.start(kept, PeerNames.isIn(returning.voters(kept.cluster()), self), this::isClosed);
+  void startAndSupervise(RatisGroup kept, ReplicationProgress itsProgress) throws IOException {
+    fullDisk.startGroupWhenSpaceAllows(
+        kept, PeerNames.isIn(returning.voters(kept.cluster()), self), this::isClosed);
     monitor.update(() -> {
       group = kept;
       progress = itsProgress;
@@ -169,17 +170,18 @@ final class QuorumSupervisor {
   }
 
   private void run() {
-    earlier.listens();
+    earlier.markPortOpen();
     findCluster();
     RatisGroup kept = awaitGroup();
     if (kept == null) {
       return;
     }
-    tasks.tellMembers(kept.cluster(), Objects.requireNonNull(kept.node().configuration()));
+    tasks.announceStartToMembers(
+        kept.cluster(), Objects.requireNonNull(kept.node().configuration()));
     try {
       while (!isClosed()) {
         try {
-          keepGroup(kept);
+          runSupervisionRound(kept);
         } catch (IOException e) {
           if (!DiskFullException.isCauseOf(e)) {
             throw e;
@@ -189,10 +191,10 @@ final class QuorumSupervisor {
       }
     } catch (IOException | RuntimeException e) {
       if (!isClosed()) {
-        kept.tellFailure(e instanceof IOException failure ? failure : new IOException(e));
+        kept.failPermanently(e instanceof IOException failure ? failure : new IOException(e));
       }
     } finally {
-      watch.end();
+      watch.cancelWatch();
       fullDisk.close();
     }
   }
@@ -200,18 +202,18 @@ final class QuorumSupervisor {
   private void findCluster() {
     while (!cluster.isDone()) {
       try {
-        remembered = bootstrap.remembered();
+        remembered = bootstrap.readClusterFile();
         Bootstrap.Round round =
             remembered.isPresent()
-                ? returning.ask(remembered.get())
-                : bootstrap.ask(earlier::objection);
+                ? returning.tryRejoin(remembered.get())
+                : bootstrap.discoverOrBootstrapCluster(earlier::objectionToNewCluster);
         if (round.cluster().isPresent()) {
           ClusterFile found = round.cluster().get();
           Rejoin.logFound(remembered, found);
           remembered = round.cluster();
           cluster.complete(found);
         } else {
-          obstacles.tell("Waiting for the cluster", round);
+          obstacles.logWaitReason("Waiting for the cluster", round);
           pause();
         }
       } catch (IOException | RuntimeException e) {
@@ -224,8 +226,8 @@ final class QuorumSupervisor {
     long deadlineNanos = world.clock().nanoTime() + ROUND_NANOS;
     monitor.lock();
     try {
-      while (!closed && !heard && monitor.awaitUntil(deadlineNanos)) {}
-      heard = false;
+      while (!closed && !onMembershipRequest && monitor.awaitUntil(deadlineNanos)) {}
+      onMembershipRequest = false;
     } finally {
       monitor.unlock();
     }
@@ -235,12 +237,12 @@ final class QuorumSupervisor {
    * Records an incoming membership request. A node's first request shows that it has just started,
    * so the supervisor is woken to query it for its cluster at once.
    */
-  void heard(MembershipQuery query) {
-    earlier.heard(query);
+  void onMembershipRequest(MembershipQuery query) {
+    earlier.recordRequest(query);
     monitor.lock();
     try {
-      if (heardOf.size() < MOST_HEARD_OF && heardOf.add(query.member().nodeId())) {
-        heard = true;
+      if (heardOf.size() < MAX_REMEMBERED_REQUESTERS && heardOf.add(query.member().nodeId())) {
+        onMembershipRequest = true;
         monitor.signalAll();
       }
     } finally {
@@ -260,51 +262,52 @@ final class QuorumSupervisor {
     }
   }
 
-  private void keepGroup(RatisGroup kept) throws IOException {
-    long lateNanos = kept.awaitNews(ROUND_NANOS);
+  private void runSupervisionRound(RatisGroup kept) throws IOException {
+    long lateNanos = kept.awaitGroupEvent(ROUND_NANOS);
     IOException failure = kept.failure();
     if (failure != null) {
       throw failure;
     }
-    if (conflict.suspends(kept, claim -> tasks.askToCompare(kept, claim))
-        || fullDisk.suspends(kept)) {
-      watch.end();
+    if (conflict.suspendIfLogConflicts(kept, claim -> tasks.requestLogComparison(kept, claim))
+        || fullDisk.suspendWhileDiskFull(kept)) {
+      watch.cancelWatch();
       return;
     }
-    kept.tellLeader();
+    kept.reportLeaderToListener();
     RaftServer.Division division = kept.node().division();
     if (division == null || isClosed()) {
       return;
     }
-    backoff.look(kept, division, lateNanos, world.clock().nanoTime());
+    backoff.updateTimeoutFactor(kept, division, lateNanos, world.clock().nanoTime());
     if (progress != null) {
-      progress.observe();
-      if (forgotten.endLeadership(kept, progress, division)) {
+      progress.updateCaughtUpTimes();
+      if (forgotten.stepDownIfMemberNotReplicated(kept, progress, division)) {
         // Skip the rest of the round, because after a restart the division belongs to the stopped
         // server.
         return;
       }
     }
-    if (disk.hangs(division, kept.node().factor(), world.clock().nanoTime())) {
+    if (disk.isLeaderDiskHung(
+        division, kept.node().electionTimeoutFactor(), world.clock().nanoTime())) {
       LOG.warn("The disk of this node, which leads the quorum, hangs: another one is to lead");
-      kept.handOver();
+      kept.transferLeadership();
     }
-    watch.look(kept, division);
-    tasks.followAddresses(kept);
+    watch.checkLeaderProcess(kept, division);
+    tasks.refreshMemberAddresses(kept);
     if (division.getInfo().isLeader()) {
-      tasks.remindBootstrapServers(kept.cluster(), division.getRaftConf());
+      tasks.greetBootstrapServersIfDue(kept.cluster(), division.getRaftConf());
     }
     boolean led = kept.leadership().leaderId().isPresent();
     if (!led || kept.cluster().generation().number() > 0) {
       Optional<String> obstacle =
           tasks.checkAgreement(
-              kept.cluster(), led, !led && silence.isLeaderless(LeaderSilence.ABANDONED_MS));
-      obstacle.ifPresent(text -> obstacles.tell("Waiting for a leader", text));
+              kept.cluster(), led, !led && silence.isLeaderlessFor(LeaderSilence.ABANDONED_MS));
+      obstacle.ifPresent(text -> obstacles.logWaitReason("Waiting for a leader", text));
     }
-    keepRole(kept, division);
+    reconcileRole(kept, division);
   }
 
-  private void keepRole(RatisGroup kept, RaftServer.Division division) throws IOException {
+  private void reconcileRole(RatisGroup kept, RaftServer.Division division) throws IOException {
     RaftConfiguration members = division.getRaftConf();
     boolean follows = members.getPeer(kept.node().id(), RaftPeerRole.LISTENER) != null;
     boolean votes = members.getPeer(kept.node().id(), RaftPeerRole.FOLLOWER) != null;
@@ -312,8 +315,8 @@ final class QuorumSupervisor {
     boolean settled = members.getPreviousPeers().isEmpty();
     boolean led = kept.leadership().leaderId().isPresent();
     stoppedByOthers &= !led;
-    silence.look(led);
-    hangCheck.look(kept, division, led);
+    silence.recordLeaderPresence(led);
+    hangCheck.recordProgress(kept, division, led);
     if (kept.isRestarting()) {
       kept.restart();
     } else if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED) {
@@ -321,25 +324,26 @@ final class QuorumSupervisor {
       LOG.info("The quorum's server was stopped by the others, and starts again");
       stoppedByOthers = true;
       kept.restart();
-    } else if (kept.takeRestart()) {
+    } else if (kept.takeRestartRequest()) {
       LOG.info("A change of the quorum's members does not finish: Raft restarts on this node");
       kept.restart();
     } else if (settled
         && follows
         && !votes
-        && (role != RaftPeerRole.LISTENER || kept.node().mayStand())) {
+        && (role != RaftPeerRole.LISTENER || kept.node().wasStartedAsVoter())) {
       LOG.info("This node is no longer a voter of the quorum, and is now an observer");
       kept.restart();
-    } else if (settled && votes && kept.node().mayTakeVote()) {
+    } else if (settled && votes && kept.node().mayRestartAsVoter()) {
       LOG.info("This node is now a voter of the quorum");
       kept.restart();
-    } else if (hangs(kept, division, votes)) {
+    } else if (isRatisHung(kept, division, votes)) {
       kept.restart();
-    } else if (silence.isLeaderless(LeaderSilence.FORGOTTEN_MS) && kept.node().waitsForLeader()) {
+    } else if (silence.isLeaderlessFor(LeaderSilence.FORGOTTEN_MS)
+        && kept.node().waitsForLeader()) {
       LOG.info("No leader is there to begin with: this node votes for one");
-      kept.call(kept.node()::takePart);
+      kept.submitRatisCall(kept.node()::unblockVoting);
     } else if (stoppedByOthers
-        || silence.isForgotten(division, self)
+        || silence.isDroppedByLeader(division, self)
         || (!votes && (!follows || members.getLogEntryIndex() < 0))) {
       join(kept, members, false);
     } else if (follows && options.roles().isController() && isVoterWithOtherDirectory(members)) {
@@ -349,10 +353,10 @@ final class QuorumSupervisor {
     } else if (settled && votes) {
       List<Integer> voters =
           PeerNames.members(members.getCurrentPeers()).stream().map(QuorumMember::nodeId).toList();
-      acceptVotes(led && kept.node().hasCurrentVote() ? voters : List.of());
-      named.compare(voters, invited());
+      clearFulfilledInvitations(led && kept.node().hasCurrentVote() ? voters : List.of());
+      named.warnIfVotersDiffer(voters, invited());
     } else if (settled && options.roles().isController()) {
-      named.lacksVote(self.nodeId());
+      named.logNotVoterOnce(self.nodeId());
     }
   }
 
@@ -365,7 +369,7 @@ final class QuorumSupervisor {
    * Removes the nodes that have become voters from the invited nodes in the cluster file. So they
    * are not promoted again if an operator removes them later.
    */
-  private void acceptVotes(List<Integer> voters) throws IOException {
+  private void clearFulfilledInvitations(List<Integer> voters) throws IOException {
     if (invited().stream().anyMatch(voters::contains)) {
       ClusterFile accepted =
           ClusterFile.read(options.directory()).orElseThrow().withoutInvited(voters);
@@ -383,11 +387,11 @@ final class QuorumSupervisor {
    * Returns whether the Ratis server hangs and must be restarted, and logs the reason. An observer
    * is not restarted merely for lacking a leader; it requests to join again instead.
    */
-  private boolean hangs(RatisGroup kept, RaftServer.Division division, boolean votes) {
+  private boolean isRatisHung(RatisGroup kept, RaftServer.Division division, boolean votes) {
     Optional<String> reason =
-        hangCheck.find(() ->
+        hangCheck.reasonToRestart(() ->
             votes
-                ? tasks.askForLeader(kept.cluster(), division.getRaftConf())
+                ? tasks.diagnoseMissingLeader(kept.cluster(), division.getRaftConf())
                 : CompletableFuture.completedFuture(Optional.empty()));
     reason.ifPresent(text -> LOG.warn("{}. Raft restarts on this node", text));
     return reason.isPresent();
@@ -395,13 +399,13 @@ final class QuorumSupervisor {
 
   private boolean isVoterWithOtherDirectory(RaftConfiguration members) {
     return PeerNames.members(members.getCurrentPeers()).stream()
-        .anyMatch(voter -> voter.nodeId() == self.nodeId() && !PeerNames.same(voter, self));
+        .anyMatch(voter -> voter.nodeId() == self.nodeId() && !PeerNames.isSameMember(voter, self));
   }
 
   private void join(RatisGroup kept, RaftConfiguration members, boolean vote) {
     tasks
-        .join(kept.cluster(), members, vote, isInvited())
-        .ifPresent(refusal -> obstacles.tell(tasks.waitsFor(members), refusal));
+        .pollJoinRequest(kept.cluster(), members, vote, isInvited())
+        .ifPresent(refusal -> obstacles.logWaitReason(tasks.joinWaitMessage(members), refusal));
   }
 
   /**
@@ -412,7 +416,7 @@ final class QuorumSupervisor {
     MembershipQuery query = MembershipQuery.of(Kind.REMOVE, cluster.join(), removed);
     long deadlineNanos = world.clock().nanoTime() + REMOVE_PATIENCE_NANOS;
     while (true) {
-      String refusal = tasks.askLeader(members(), query).join();
+      String refusal = tasks.sendToPossibleLeaders(members(), query).join();
       if (refusal.isEmpty()) {
         return;
       }
@@ -437,10 +441,11 @@ final class QuorumSupervisor {
   /**
    * Builds this node's response to a membership request, with its cluster, role, log end and known
    * members.
+   *
    * @throws IllegalStateException while a formerly standalone node is about to bootstrap its
-   * quorum, when it must be reported neither as having a cluster nor as having none
+   *     quorum, when it must be reported neither as having a cluster nor as having none
    */
-  Response describe(
+  Response buildMembershipResponse(
       @Nullable RatisGroup running,
       @Nullable RaftConfiguration members,
       boolean asksWithCluster,
@@ -451,14 +456,16 @@ final class QuorumSupervisor {
       known = remembered.orElse(null);
     }
     Optional<UUID> clusterId = Optional.ofNullable(known).map(ClusterFile::clusterId);
-    if (clusterId.isEmpty() && options.heritage().alone().isPresent()) {
+    if (clusterId.isEmpty() && options.existingData().standaloneState().isPresent()) {
       if (!asksWithCluster) {
         throw new IllegalStateException("This node is about to found its cluster's quorum");
       }
       clusterId = options.clusterId();
     }
     List<QuorumMember> voters =
-        known == null ? bootstrap.greetings().namedMembers() : returning.voters(known);
+        known == null
+            ? bootstrap.discovery().configuredControllersAsMembers()
+            : returning.voters(known);
     List<QuorumMember> listeners = List.of();
     if (members != null) {
       voters = PeerNames.members(members.getCurrentPeers());
@@ -468,10 +475,10 @@ final class QuorumSupervisor {
         clusterId,
         self,
         running != null && running.node().isReadyLeader(),
-        running == null ? returning.end() : LogEnd.of(running.node().division()),
-        rpc.addresses().of(voters),
+        running == null ? returning.storedLogEnd() : LogEnd.of(running.node().division()),
+        rpc.addresses().withCurrentAddress(voters),
         listeners,
-        known == null && refusal.isEmpty() ? objection(asksWithCluster) : refusal,
+        known == null && refusal.isEmpty() ? objectionToNewCluster(asksWithCluster) : refusal,
         Optional.ofNullable(known)
             .map(file -> MembershipStatus.of(file, settled, remembered.orElse(file).invited())),
         Comparison.NONE);
@@ -482,7 +489,10 @@ final class QuorumSupervisor {
    * none. Brokers of a previous cluster are not mentioned to a requester that already has a
    * cluster, since it will not bootstrap one.
    */
-  private String objection(boolean asksWithCluster) {
-    return earlier.objection().filter(_ -> !asksWithCluster).orElseGet(bootstrap::objection);
+  private String objectionToNewCluster(boolean asksWithCluster) {
+    return earlier
+        .objectionToNewCluster()
+        .filter(_ -> !asksWithCluster)
+        .orElseGet(bootstrap::objectionToNewCluster);
   }
 }

@@ -84,8 +84,9 @@ public final class RatisQuorum implements Quorum {
   /**
    * Binds the quorum's port and starts to determine this node's cluster in the background; {@link
    * #bootstrapped} gives the result. Nothing is written before the port is bound.
+   *
    * @throws IOException with a message for the operator: the port is in use, a certificate is not
-   * usable, or the directory is another node's or another cluster's
+   *     usable, or the directory is another node's or another cluster's
    */
   public static RatisQuorum open(World world, RatisOptions options) throws IOException {
     RatisQuorum quorum = new RatisQuorum(world, options);
@@ -104,7 +105,7 @@ public final class RatisQuorum implements Quorum {
    * before {@link #bootstrapped} completes, so a directory that later lacks it has lost the node's
    * votes and entries.
    */
-  public static boolean isKnownIn(Path directory) {
+  public static boolean hasClusterFile(Path directory) {
     return ClusterFile.isIn(directory);
   }
 
@@ -112,10 +113,10 @@ public final class RatisQuorum implements Quorum {
    * Returns the snapshot and entries in the metadata directory of a stopped node, or empty if it
    * has no Raft log.
    */
-  public static Optional<StoredEntries> storedIn(Path directory) throws IOException {
+  public static Optional<StoredEntries> readStoredEntries(Path directory) throws IOException {
     RatisGlobals.configure();
     Optional<ClusterFile> known = ClusterFile.read(directory);
-    return known.isPresent() && known.get().hasState(directory)
+    return known.isPresent() && known.get().hasRaftFiles(directory)
         ? Optional.of(StoredGroup.read(known.get(), directory, RatisTuning.defaults()))
         : Optional.empty();
   }
@@ -140,6 +141,7 @@ public final class RatisQuorum implements Quorum {
   /**
    * Moves the metadata files of a formerly standalone node into the quorum's set-aside folder, once
    * the quorum has their state.
+   *
    * @param former the folder of those files; nothing happens if it does not exist
    * @param directory the quorum's directory
    */
@@ -148,7 +150,7 @@ public final class RatisQuorum implements Quorum {
   }
 
   private void listen() throws IOException {
-    supervisor.recall();
+    supervisor.loadStoredState();
     RaftRequestAdmission gate = new RaftRequestAdmission(world);
     PortTraffic traffic = new PortTraffic(world.counters());
     RaftNode listening =
@@ -156,12 +158,12 @@ public final class RatisQuorum implements Quorum {
             world.clock(),
             options,
             self,
-            traffic.counting(
+            traffic.withTrafficCounters(
                 MembershipRpc.service(
                     new Recipient(
                         PeerNames.peerId(self),
-                        () -> node().votes(),
-                        index -> node().isPast(index),
+                        () -> node().hasVoterRole(),
+                        index -> node().hasCommittedAndPassed(index),
                         () -> node().isCommitEntryDue()),
                     new MembershipRpc.Responses(this::respond, this::respondToReadIndex),
                     gate)),
@@ -216,7 +218,7 @@ public final class RatisQuorum implements Quorum {
     RatisGroup started =
         new RatisGroup(world, options, listening, cluster, new CommitReporter(listener), proposals);
     group = started;
-    supervisor.keep(started, progress());
+    supervisor.startAndSupervise(started, progress());
   }
 
   private ClusterFile awaitCluster() throws IOException {
@@ -283,7 +285,7 @@ public final class RatisQuorum implements Quorum {
     if (current == null || closed) {
       return CompletableFuture.failedFuture(new IOException("The quorum is not running"));
     }
-    return readIndex.find(current);
+    return readIndex.requestCommittedIndex(current);
   }
 
   @Override
@@ -301,24 +303,24 @@ public final class RatisQuorum implements Quorum {
     Leadership leadership = current.leadership();
     return progress()
         .status(leadership, current.machine(), current.index())
-        .withConflicting(conflicts.in(leadership.epoch()));
+        .withConflicting(conflicts.conflictingNodeIds(leadership.epoch()));
   }
 
   @Override
   public CompletableFuture<Void> addVoter(QuorumMember member) {
-    return change(() -> members().addVoter(member));
+    return runMembershipChange(() -> members().addVoter(member));
   }
 
   @Override
   public CompletableFuture<Void> removeVoter(int nodeId, UUID directoryId) {
-    return change(() -> removeVoterNow(nodeId, directoryId));
+    return runMembershipChange(() -> removeVoterNow(nodeId, directoryId));
   }
 
   private interface Change {
     void make() throws IOException;
   }
 
-  private CompletableFuture<Void> change(Change change) {
+  private CompletableFuture<Void> runMembershipChange(Change change) {
     CompletableFuture<Void> outcome = new CompletableFuture<>();
     RatisGroup current = group;
     if (current == null || closed || !node().isReadyLeader()) {
@@ -341,9 +343,9 @@ public final class RatisQuorum implements Quorum {
   }
 
   @Override
-  public boolean handOver() {
+  public boolean transferLeadership() {
     RatisGroup running = group;
-    return running == null || running.handOver();
+    return running == null || running.transferLeadership();
   }
 
   /**
@@ -358,8 +360,8 @@ public final class RatisQuorum implements Quorum {
     if (!node().isReadyLeader()) {
       throw new NotLeadingException("This node does not lead the quorum");
     }
-    members().existing(nodeId, directoryId);
-    if (!existingGroup().handOver()) {
+    members().requireRemovableVoter(nodeId, directoryId);
+    if (!existingGroup().transferLeadership()) {
       throw new MembershipException(
           MembershipException.Reason.NOT_NOW, "No other voter is ready to lead");
     }
@@ -371,21 +373,24 @@ public final class RatisQuorum implements Quorum {
    * which may block.
    */
   private Response respond(MembershipQuery query) {
-    supervisor.heard(query);
+    supervisor.onMembershipRequest(query);
     String refusal = "";
     if (query.kind() != MembershipMessage.Kind.GREET) {
-      refusal = carryOut(query);
+      refusal = executeMembershipRequest(query);
     }
     Response response =
-        supervisor.describe(
+        supervisor.buildMembershipResponse(
             group,
             node == null ? null : node.configuration(),
             query.clusterId().isPresent(),
             refusal);
     if (query.kind() != MembershipMessage.Kind.REMOVE) {
-      rpc.addresses().heardFrom(query.member(), response.voters());
+      rpc.addresses().recordAddressFromRequest(query.member(), response.voters());
     }
-    return query.claim().map(claim -> response.with(compare(query, claim))).orElse(response);
+    return query
+        .claim()
+        .map(claim -> response.withComparison(compare(query, claim)))
+        .orElse(response);
   }
 
   private Comparison compare(MembershipQuery query, Claim claim) {
@@ -399,7 +404,7 @@ public final class RatisQuorum implements Quorum {
 
   private CompletableFuture<Long> respondToReadIndex(MembershipQuery query) {
     try {
-      return readIndex.findAsLeader(groupOf(query));
+      return readIndex.confirmCommittedIndexAsLeader(groupOf(query));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -425,14 +430,14 @@ public final class RatisQuorum implements Quorum {
     return running;
   }
 
-  private String carryOut(MembershipQuery query) {
+  private String executeMembershipRequest(MembershipQuery query) {
     try {
       groupOf(query);
       switch (query.kind()) {
         case GREET -> {}
-        case HERE -> node().callAnew(query.member());
+        case HERE -> node().reconnectTo(query.member());
         case JOIN -> members().join(query.member(), query.vote(), query.invited());
-        case REMOVE -> removeOther(query.member());
+        case REMOVE -> removeVoterIfPresent(query.member());
       }
       return "";
     } catch (IOException e) {
@@ -444,7 +449,7 @@ public final class RatisQuorum implements Quorum {
    * Removes a voter at another node's request. A missing voter is not an error, because an earlier
    * attempt may have succeeded and its response been lost.
    */
-  private void removeOther(QuorumMember voter) throws IOException {
+  private void removeVoterIfPresent(QuorumMember voter) throws IOException {
     try {
       members().removeVoter(voter.nodeId(), voter.directoryId());
     } catch (MembershipException e) {
@@ -484,9 +489,9 @@ public final class RatisQuorum implements Quorum {
     }
     RatisGroup current = group;
     if (current != null) {
-      current.end();
+      current.stopCallsAndReporting();
     }
-    proposals.end(new IOException("The quorum is closed"));
+    proposals.failAllAndClose(new IOException("The quorum is closed"));
   }
 
   private void closeAll(boolean[] done) {

@@ -35,17 +35,17 @@ final class ReadIndex {
    * Returns the index of the last entry committed before this call. A follower or observer requests
    * it from the leader. Fails with an {@link IOException} if no leader responds.
    */
-  CompletableFuture<Long> find(RatisGroup group) {
+  CompletableFuture<Long> requestCommittedIndex(RatisGroup group) {
     RaftServer.Division division = group.node().division();
     if (division == null || division.getInfo().isLeader()) {
-      return findAsLeader(group);
+      return confirmCommittedIndexAsLeader(group);
     }
     RaftPeerId id = division.getInfo().getLeaderId();
     RaftPeer leader = id == null ? null : division.getRaftConf().getPeer(id, RaftPeerRole.FOLLOWER);
     if (leader == null) {
       return CompletableFuture.failedFuture(new IOException("No leader of the quorum is known"));
     }
-    QuorumMember asked = rpc.addresses().of(PeerNames.member(leader));
+    QuorumMember asked = rpc.addresses().withCurrentAddress(PeerNames.member(leader));
     return rpc.readIndex(
             asked.host(),
             asked.port(),
@@ -63,7 +63,7 @@ final class ReadIndex {
    * Has a majority confirm this node's leadership, and then returns the index of the last committed
    * entry. Fails if this node is not the leader.
    */
-  CompletableFuture<Long> findAsLeader(RatisGroup group) {
+  CompletableFuture<Long> confirmCommittedIndexAsLeader(RatisGroup group) {
     RaftServer.Division division = group.node().division();
     if (division == null || !division.getInfo().isLeader()) {
       return CompletableFuture.failedFuture(new IOException("This node does not lead the quorum"));
@@ -71,6 +71,6 @@ final class ReadIndex {
     // If another node had been elected before the confirmation, a majority would follow that node
     // instead. So after the confirmation, this node has everything that was committed before the
     // request.
-    return check.ask(division).thenCompose(none -> group.appliedIndex());
+    return check.confirmLeadership(division).thenCompose(none -> group.appliedIndex());
   }
 }

@@ -34,11 +34,14 @@ import java.util.stream.Collectors;
  * needs a majority to vote or follow anyway, so it first waits for a majority's responses. If they
  * show that the cluster was re-bootstrapped without it, it sets its own files aside and joins as a
  * new member.
+ *
  * <p>Voters whose directories are copies from a backup may have lost votes and entries, and two
  * older copies could outvote the newest. So they do not vote. If enough other voters are intact,
  * they join those as new members. Otherwise the voter with the newest entries re-bootstraps the
  * cluster, once every voter has responded.
- * <p>Only the supervisor's thread may use this class, except for {@link #end} and {@link #voters}.
+ *
+ * <p>Only the supervisor's thread may use this class, except for {@link #storedLogEnd} and {@link
+ * #voters}.
  */
 final class Rejoin {
   private static final long ASK_TIMEOUT_MS = 8_000;
@@ -79,8 +82,8 @@ final class Rejoin {
    * before other nodes can query this node's log end, or they could mistake an older copy for the
    * newest.
    */
-  void recall(ClusterFile own) throws IOException {
-    if (!own.hasState(options.directory())) {
+  void loadStoredLog(ClusterFile own) throws IOException {
+    if (!own.hasRaftFiles(options.directory())) {
       return;
     }
     Path group = own.raftDirectory(options.directory());
@@ -90,10 +93,10 @@ final class Rejoin {
         if (read.setStaleSegmentsAside(options.directory())) {
           read = StoredGroup.read(own, options.directory(), options.tuning());
         }
-        read.check(group);
+        read.checkUsable(group);
         if (read.setDoubtfulSnapshotAside()) {
           read = StoredGroup.read(own, options.directory(), options.tuning());
-          read.check(group);
+          read.checkUsable(group);
         }
         read.purgeOvertakenSegment();
       }
@@ -109,8 +112,8 @@ final class Rejoin {
   }
 
   /** Returns the term and index of the last Raft entry that was on disk at startup. */
-  LogEnd end() {
-    return stored.map(StoredGroup::end).orElse(LogEnd.NONE);
+  LogEnd storedLogEnd() {
+    return stored.map(StoredGroup::logEnd).orElse(LogEnd.NONE);
   }
 
   /** Returns the voters according to this node's stored Raft log, or else its cluster file. */
@@ -123,49 +126,55 @@ final class Rejoin {
   /**
    * Queries the other controllers once, and decides whether this node continues with its files,
    * joins as a new member, re-bootstraps, or waits.
+   *
    * @param own the cluster file of this node's directory
    * @return the cluster that the node takes part in, already stored on disk; or the reason why it
-   * has to wait
+   *     has to wait
    */
-  Round ask(ClusterFile own) throws IOException {
+  Round tryRejoin(ClusterFile own) throws IOException {
     if (own.begun() && stored.isEmpty() && !own.restored()) {
       // The Raft log and vote are lost. Starting the group reports that error.
       return new Round(Optional.of(own), "");
     }
     Optional<Claim> claim =
-        stored.filter(_ -> own.begun()).flatMap(StoredGroup::committed).map(conflict::claim);
+        stored
+            .filter(_ -> own.begun())
+            .flatMap(StoredGroup::lastCommittedEntry)
+            .map(conflict::buildClaim);
     Map<Voter, Response> responses = collectResponses(own, claim);
     if (claim.isPresent()) {
-      boolean _ = conflict.note(claim.get(), responses.values());
+      boolean _ = conflict.recordComparison(claim.get(), responses.values());
     }
-    Optional<String> disagreement = bootstrap.disagreement(own, responses);
+    Optional<String> disagreement = bootstrap.checkForOtherClusters(own, responses);
     List<Response> ours =
         responses.values().stream()
             .filter(response -> response.clusterId().equals(Optional.of(own.clusterId())))
             .filter(response -> response.standing().isPresent())
             .toList();
-    Optional<Response> newest = Bootstrap.newest(ours);
-    if (newest.isPresent() && !newest.get().isOf(own.generation())) {
+    Optional<Response> newest = Bootstrap.mostAuthoritativeResponse(ours);
+    if (newest.isPresent() && !newest.get().belongsToGeneration(own.generation())) {
       Generation other = newest.get().standing().orElseThrow().generation();
       if (other.isLaterThan(own.generation()) && mayOverrule(newest.get(), own, ours)) {
         // A generation that has not started yet may never start, and leaving for it could cost the
         // current one its majority.
         return newest.get().isSettled() || own.restored()
-            ? joinAnew(own, other, ours)
+            ? joinAsNewMember(own, other, ours)
             : waiting("node " + newest.get().self().nodeId() + " re-bootstraps the cluster");
       }
-      if (!own.restored() && Bootstrap.overruling(own, ours).isPresent()) {
+      if (!own.restored() && Bootstrap.findOverrulingController(own, ours).isPresent()) {
         // Mark the directory as outdated, so that this generation stays overruled while the other
         // nodes are down.
         ClusterFile.declareRestored(options.directory());
       }
       if (other.contradicts(own.generation())
           || (newest.get().isSettled() && own.generation().isLaterThan(other))) {
-        return waiting(twoBootstraps(own.generation(), other, newest.get().self().nodeId()));
+        return waiting(
+            conflictingGenerationsMessage(own.generation(), other, newest.get().self().nodeId()));
       }
     }
-    List<Response> peers = ours.stream().filter(a -> a.isOf(own.generation())).toList();
-    Optional<QuorumMember> twin = runningTwin(own, peers);
+    List<Response> peers =
+        ours.stream().filter(a -> a.belongsToGeneration(own.generation())).toList();
+    Optional<QuorumMember> twin = findRunningDuplicate(own, peers);
     if (twin.isPresent()) {
       if (!own.restored() && peers.stream().anyMatch(Response::leads)) {
         // The twin has been voting, so these files stay outdated even after it has stopped.
@@ -176,7 +185,7 @@ final class Rejoin {
                   + " differently, so stop one of them")
               .formatted(self.nodeId(), twin.get().host(), twin.get().port()));
     }
-    Round round = takePart(own, peers);
+    Round round = rejoinOwnGeneration(own, peers);
     return round.cluster().isEmpty() && disagreement.isPresent()
         ? waiting(disagreement.get())
         : round;
@@ -187,7 +196,7 @@ final class Rejoin {
    * have for the voter. Both could win the same election. The address in this node's own files does
    * not count, so that a copy of a whole cluster can run beside the original.
    */
-  private Optional<QuorumMember> runningTwin(ClusterFile own, List<Response> peers) {
+  private Optional<QuorumMember> findRunningDuplicate(ClusterFile own, List<Response> peers) {
     boolean hasLeader = peers.stream().anyMatch(Response::leads);
     MembershipQuery greeting = MembershipQuery.of(Kind.GREET, own, self);
     return peers.stream()
@@ -197,7 +206,7 @@ final class Rejoin {
         .distinct()
         .flatMap(known ->
             rpc
-                .ask(known.host(), known.port(), greeting, TWIN_TIMEOUT_MS)
+                .sendRequest(known.host(), known.port(), greeting, TWIN_TIMEOUT_MS)
                 .handle((response, _) -> Optional.ofNullable(response))
                 .join()
                 .stream())
@@ -207,7 +216,7 @@ final class Rejoin {
   }
 
   private boolean isSelfElsewhere(QuorumMember member) {
-    return PeerNames.same(member, self) && !member.equals(self);
+    return PeerNames.isSameMember(member, self) && !member.equals(self);
   }
 
   /**
@@ -217,7 +226,7 @@ final class Rejoin {
    */
   private boolean mayOverrule(Response later, ClusterFile own, List<Response> ours) {
     return (own.restored() || !later.isRestored())
-        && !Bootstrap.isServed(own.generation(), ours, Optional.of(self));
+        && !Bootstrap.hasRunningMajority(own.generation(), ours, Optional.of(self));
   }
 
   /**
@@ -226,14 +235,14 @@ final class Rejoin {
    */
   private Map<Voter, Response> collectResponses(ClusterFile own, Optional<Claim> claim) {
     MembershipQuery greeting = MembershipQuery.of(Kind.GREET, own, self);
-    MembershipQuery query = claim.map(greeting::with).orElse(greeting);
-    List<Voter> others = controllers(own);
-    Map<Voter, Response> responses = bootstrap.greetings().greet(query, others).join();
+    MembershipQuery query = claim.map(greeting::withClaim).orElse(greeting);
+    List<Voter> others = otherControllers(own);
+    Map<Voter, Response> responses = bootstrap.discovery().queryControllers(query, others).join();
     boolean mayGoOn =
         2 * (responses.size() + 1) > others.size() + 1
             && responses.values().stream().noneMatch(Response::leads);
     return mayGoOn && responses.size() < others.size()
-        ? bootstrap.greetings().greetPatiently(query, others).join()
+        ? bootstrap.discovery().queryControllersWithLongTimeout(query, others).join()
         : responses;
   }
 
@@ -255,19 +264,20 @@ final class Rejoin {
     return new Round(Optional.empty(), obstacle);
   }
 
-  private static String twoBootstraps(Generation own, Generation other, int otherNode) {
+  private static String conflictingGenerationsMessage(
+      Generation own, Generation other, int otherNode) {
     return other.contradicts(own)
         ? "this cluster was re-bootstrapped on two nodes, this one and node "
             + otherNode
             + "; repeat ./barnabas cluster recover on the one that is to count"
-        : earlierOneServes(otherNode);
+        : overruledBootstrapMessage(otherNode);
   }
 
   /**
    * Returns the operator's message for a re-bootstrap that was a mistake, because the given node
    * still runs the earlier generation. It names both remedies.
    */
-  static String earlierOneServes(int otherNode) {
+  static String overruledBootstrapMessage(int otherNode) {
     return "node "
         + otherNode
         + " runs with this cluster as it was before it was re-bootstrapped here; to go"
@@ -280,11 +290,14 @@ final class Rejoin {
    * Returns the other controllers to query: those in the settings, and any further voters in this
    * node's files.
    */
-  private List<Voter> controllers(ClusterFile own) {
+  private List<Voter> otherControllers(ClusterFile own) {
     Map<Integer, Voter> byNode = new LinkedHashMap<>();
-    bootstrap.greetings().named().forEach(voter -> byNode.put(voter.nodeId(), voter));
+    bootstrap
+        .discovery()
+        .configuredControllers()
+        .forEach(voter -> byNode.put(voter.nodeId(), voter));
     rpc.addresses()
-        .of(voters(own))
+        .withCurrentAddress(voters(own))
         .forEach(voter -> byNode.putIfAbsent(voter.nodeId(), Voter.of(voter)));
     byNode.remove(self.nodeId());
     return List.copyOf(byNode.values());
@@ -294,12 +307,12 @@ final class Rejoin {
    * Decides whether this node continues with its files, joins as a new member, re-bootstraps, or
    * waits. All given responses come from nodes of this node's own generation.
    */
-  private Round takePart(ClusterFile own, List<Response> responses) throws IOException {
+  private Round rejoinOwnGeneration(ClusterFile own, List<Response> responses) throws IOException {
     List<QuorumMember> voters = voters(own);
     boolean votes = PeerNames.isIn(voters, self);
     boolean restored = votes && own.restored();
     if (!own.begun() && !restored) {
-      return goOn(own);
+      return continueWithOwnFiles(own);
     }
     long sound =
         responses.stream()
@@ -308,21 +321,25 @@ final class Rejoin {
                 .count()
             + (votes && !restored ? 1 : 0);
     if (2 * sound > voters.size() || responses.stream().anyMatch(Response::leads)) {
-      Optional<String> obstacle = conflict.obstacle();
+      Optional<String> obstacle = conflict.conflictMessage();
       if (obstacle.isPresent() && !own.restored()) {
         return waiting(obstacle.get());
       }
       boolean isUnusable =
           restored || obstacle.isPresent() || stored.map(StoredGroup::lacksMembers).orElse(true);
-      return isUnusable ? joinAnew(own, own.generation(), responses) : goOn(own);
+      return isUnusable
+          ? joinAsNewMember(own, own.generation(), responses)
+          : continueWithOwnFiles(own);
     }
     List<Voter> silent =
-        controllers(own).stream().filter(each -> !isHeard(each, voters, responses)).toList();
+        otherControllers(own).stream()
+            .filter(each -> !hasResponded(each, voters, responses))
+            .toList();
     if (!silent.isEmpty()) {
-      return missing(silent, restored);
+      return waitForMissingVoters(silent, restored);
     }
     return votes
-        ? compareCopies(own, responses)
+        ? rebootstrapIfNewest(own, responses)
         : waiting("the controllers have not agreed yet whose metadata is the newest");
   }
 
@@ -330,7 +347,7 @@ final class Rejoin {
    * Continues with the existing files, and clears their mark as a restored copy. An observer may do
    * so with a copy, because no commit or election depends on its files.
    */
-  private Round goOn(ClusterFile own) throws IOException {
+  private Round continueWithOwnFiles(ClusterFile own) throws IOException {
     ClusterFile compared = own.asRestored(false);
     if (own.restored()) {
       compared.write(options.directory());
@@ -342,7 +359,8 @@ final class Rejoin {
    * Returns whether the given controller has responded. A voter's response counts only if it still
    * has the directory id with which it is a voter.
    */
-  private static boolean isHeard(Voter each, List<QuorumMember> voters, List<Response> responses) {
+  private static boolean hasResponded(
+      Voter each, List<QuorumMember> voters, List<Response> responses) {
     return responses.stream()
         .map(Response::self)
         .filter(member -> member.nodeId() == each.nodeId())
@@ -351,7 +369,7 @@ final class Rejoin {
                 || voters.stream().noneMatch(voter -> voter.nodeId() == each.nodeId()));
   }
 
-  private static Round missing(List<Voter> silent, boolean restored) {
+  private static Round waitForMissingVoters(List<Voter> silent, boolean restored) {
     String named = silent.stream().map(Voter::toString).collect(Collectors.joining(", "));
     if (restored) {
       return waiting(
@@ -375,7 +393,7 @@ final class Rejoin {
    * waits for the node that has. Called when every voter has responded and too few of them have
    * intact files.
    */
-  private Round compareCopies(ClusterFile own, List<Response> responses) throws IOException {
+  private Round rebootstrapIfNewest(ClusterFile own, List<Response> responses) throws IOException {
     Optional<Response> newer =
         responses.stream()
             .filter(
@@ -403,7 +421,7 @@ final class Rejoin {
    * lower node id counts as newer.
    */
   private boolean isNewer(Response other) {
-    int order = other.logEnd().compareTo(end());
+    int order = other.logEnd().compareTo(storedLogEnd());
     return order > 0 || (order == 0 && other.self().nodeId() < self.nodeId());
   }
 
@@ -412,11 +430,11 @@ final class Rejoin {
    * still a voter there, it first requests its own removal, because other voters may rely on votes
    * and entries that its files no longer have.
    */
-  private Round joinAnew(ClusterFile own, Generation generation, List<Response> ours)
+  private Round joinAsNewMember(ClusterFile own, Generation generation, List<Response> ours)
       throws IOException {
     Response member =
         ours.stream()
-            .filter(response -> response.isOf(generation))
+            .filter(response -> response.belongsToGeneration(generation))
             .max(Comparator.comparing(Response::leads))
             .orElseThrow();
     if (!PeerNames.isIn(member.voters(), self)) {
@@ -424,7 +442,7 @@ final class Rejoin {
       if (own.invitesSelf() && !invited.contains(self.nodeId())) {
         invited.add(self.nodeId());
       }
-      ClusterFile joining = own.joining(generation, member.voters(), invited);
+      ClusterFile joining = own.forJoiningGeneration(generation, member.voters(), invited);
       joining.write(options.directory());
       return new Round(Optional.of(joining), "");
     }
@@ -432,13 +450,13 @@ final class Rejoin {
       return waiting("the voters that go on have no leader yet");
     }
     if (!own.invitesSelf()) {
-      own.inviting(self.nodeId()).write(options.directory());
+      own.withInvited(self.nodeId()).write(options.directory());
     }
     String refusal =
-        rpc.ask(
+        rpc.sendRequest(
                 member.self().host(),
                 member.self().port(),
-                MembershipQuery.of(Kind.REMOVE, own, self).as(generation),
+                MembershipQuery.of(Kind.REMOVE, own, self).withGeneration(generation),
                 ASK_TIMEOUT_MS)
             .handle((response, failure) ->
                 failure == null ? response.refusal() : String.valueOf(failure.getMessage()))

@@ -30,25 +30,25 @@ final class WaitWarnings {
     startedNanos = clock.nanoTime();
   }
 
-  void tell(String what, String obstacle) {
-    tell(what, obstacle, Level.INFO, Level.WARN);
+  void logWaitReason(String what, String obstacle) {
+    logWaitReason(what, obstacle, Level.INFO, Level.WARN);
   }
 
   /**
    * Logs why the node has not found its cluster yet. Obstacles that are normal during a restart
    * become warnings only after a longer wait.
    */
-  void tell(String what, Bootstrap.Round round) {
+  void logWaitReason(String what, Bootstrap.Round round) {
     if (round.afterLongWait().isEmpty()) {
-      tell(what, round.obstacle());
+      logWaitReason(what, round.obstacle());
     } else if (clock.nanoTime() - startedNanos > LONG_WAIT_NANOS) {
-      tell(what, round.afterLongWait().get(), Level.WARN, Level.WARN);
+      logWaitReason(what, round.afterLongWait().get(), Level.WARN, Level.WARN);
     } else {
-      tell(what, round.obstacle(), Level.INFO, Level.INFO);
+      logWaitReason(what, round.obstacle(), Level.INFO, Level.INFO);
     }
   }
 
-  private void tell(String what, String obstacle, Level first, Level again) {
+  private void logWaitReason(String what, String obstacle, Level first, Level again) {
     long nowNanos = clock.nanoTime();
     boolean isNew = !obstacle.equals(told);
     if (isNew || nowNanos - toldNanos > AGAIN_NANOS) {

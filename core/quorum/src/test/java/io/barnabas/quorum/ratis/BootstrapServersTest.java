@@ -82,7 +82,8 @@ class BootstrapServersTest {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       RatisOptions first = options(nodes, 1, COMBINED, 2);
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
-        Bootstrap.Round round = new Bootstrap(first, first.self(), rpc).ask();
+        Bootstrap.Round round =
+            new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
             .contains("[127.0.0.1:" + nodes.options(2).port() + "] do not respond");
@@ -100,7 +101,8 @@ class BootstrapServersTest {
         Bootstrap bootstrap = new Bootstrap(first, first.self(), rpc);
         MembershipQuery greeting =
             new MembershipQuery(Kind.GREET, Optional.empty(), first.self(), false);
-        var responses = bootstrap.greetings().greetPatiently(greeting, List.of()).join();
+        var responses =
+            bootstrap.discovery().queryControllersWithLongTimeout(greeting, List.of()).join();
         assertThat(bootstrap.bootstrapIfAllAgree(responses, Optional.empty()).obstacle())
             .contains("has not reached the controllers [1] yet");
       }
@@ -111,9 +113,10 @@ class BootstrapServersTest {
   void aTakeoverSaysHowToBeginWithoutAVoter() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       var plan = new ExistingData.Plan(7, new InitialState(1, 1, new byte[0]));
-      RatisOptions first = nodes.options(1, new UUID(7, 7), ExistingData.none().with(plan));
+      RatisOptions first =
+          nodes.options(1, new UUID(7, 7), ExistingData.none().withTakeoverPlan(plan));
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
-        assertThat(new Bootstrap(first, first.self(), rpc).ask().obstacle())
+        assertThat(new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster().obstacle())
             .contains("do not respond yet", "name only the others in controller.quorum.voters");
       }
     }
@@ -125,21 +128,23 @@ class BootstrapServersTest {
       RatisOptions options = nodes.options(1).with(new Roles(false, true, false));
       ManualClock clock = new ManualClock();
       EarlierCluster earlier = new EarlierCluster(clock, options);
-      earlier.listens();
+      earlier.markPortOpen();
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
         Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
-        assertThat(bootstrap.ask(earlier::objection).obstacle()).contains("listens for brokers");
+        assertThat(bootstrap.discoverOrBootstrapCluster(earlier::objectionToNewCluster).obstacle())
+            .contains("listens for brokers");
 
-        earlier.heard(
+        earlier.recordRequest(
             new MembershipQuery(
                 Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(2).self(), false));
         clock.advance(5_000_000_000L);
-        assertThat(bootstrap.ask(earlier::objection).obstacle())
+        assertThat(bootstrap.discoverOrBootstrapCluster(earlier::objectionToNewCluster).obstacle())
             .contains("node 2 belongs to the cluster");
-        assertThat(RatisQuorum.isKnownIn(options.directory())).isFalse();
+        assertThat(RatisQuorum.hasClusterFile(options.directory())).isFalse();
 
         clock.advance(5_000_000_000L);
-        assertThat(bootstrap.ask(earlier::objection).cluster()).isPresent();
+        assertThat(bootstrap.discoverOrBootstrapCluster(earlier::objectionToNewCluster).cluster())
+            .isPresent();
       }
     }
   }
@@ -154,9 +159,9 @@ class BootstrapServersTest {
       RatisOptions behind = nodes.options(1, List.of(balancer)).with(COMBINED);
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), behind)) {
         Bootstrap bootstrap = new Bootstrap(behind, behind.self(), rpc);
-        Bootstrap.Round round = bootstrap.ask();
-        while (!bootstrap.greetings().unidentified().isEmpty()) {
-          round = bootstrap.ask();
+        Bootstrap.Round round = bootstrap.discoverOrBootstrapCluster();
+        while (!bootstrap.discovery().unidentifiedBootstrapServers().isEmpty()) {
+          round = bootstrap.discoverOrBootstrapCluster();
         }
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle()).contains("may lead to other controllers");
@@ -177,14 +182,14 @@ class BootstrapServersTest {
       nodes.commit("without it");
 
       RatisOptions empty = options(nodes, 1, COMBINED, 1);
-      assertThat(new EarlierCluster(new ManualClock(), empty).objection()).isPresent();
+      assertThat(new EarlierCluster(new ManualClock(), empty).objectionToNewCluster()).isPresent();
       // A silent second server keeps it listening, however slow this machine is.
       nodes.addNode(4);
       try (RatisQuorum _ = RatisQuorum.open(nodes.world, options(nodes, 1, COMBINED, 1, 4));
           MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), empty)) {
         MembershipQuery greeting =
             new MembershipQuery(Kind.GREET, Optional.empty(), empty.self(), false);
-        while (!rpc.ask(TestNodes.HOST, empty.port(), greeting, 60_000)
+        while (!rpc.sendRequest(TestNodes.HOST, empty.port(), greeting, 60_000)
             .join()
             .refusal()
             .contains("belongs to the cluster")) {

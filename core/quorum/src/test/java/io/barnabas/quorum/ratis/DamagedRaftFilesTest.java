@@ -170,7 +170,7 @@ class DamagedRaftFilesTest {
 
   private static boolean votes(TestNodes nodes) {
     var voters = nodes.get(nodes.awaitActive()).quorum().status().voters();
-    return nodes.get(VICTIM).quorum().node().mayStand()
+    return nodes.get(VICTIM).quorum().node().wasStartedAsVoter()
         && voters.size() == 3
         && voters.stream()
             .anyMatch(each -> each.member().directoryId().equals(nodes.directoryId(VICTIM)));
@@ -279,13 +279,13 @@ class DamagedRaftFilesTest {
 
   /** A new term rewrites the files of the vote and the members. */
   private static void beginTerm(TestNodes nodes) {
-    nodes.get(nodes.awaitActive()).quorum().handOver();
+    nodes.get(nodes.awaitActive()).quorum().transferLeadership();
   }
 
   /** Starts the victim, and does what it asks for. */
   private void restart(TestNodes nodes, Kind kind, Damage damage) throws Exception {
     Path directory = nodes.directory(VICTIM);
-    if (!RatisQuorum.isKnownIn(directory)) {
+    if (!RatisQuorum.hasClusterFile(directory)) {
       // The node refuses this before it opens the quorum, and asks for an empty directory.
       nodes.loseDisk(VICTIM);
     }

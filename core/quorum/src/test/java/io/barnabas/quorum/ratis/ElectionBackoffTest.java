@@ -15,7 +15,7 @@ class ElectionBackoffTest {
 
   private int round(long lateMs, long voteMs) {
     nowNanos += (100 + lateMs) * MILLISECOND_NANOS;
-    return backoff.look(
+    return backoff.updateTimeoutFactor(
         term, led, lateMs * MILLISECOND_NANOS, voteMs * MILLISECOND_NANOS, nowNanos);
   }
 

@@ -21,8 +21,8 @@ class HangCheckTest {
   private int roundsUntilRestart(int most) {
     for (int round = 1; round <= most; round++) {
       clock.advance(ROUND_NANOS);
-      check.look(false, term, 0, clock.nanoTime() - ledNanos);
-      if (check.find(() -> response).isPresent()) {
+      check.recordProgress(false, term, 0, clock.nanoTime() - ledNanos);
+      if (check.reasonToRestart(() -> response).isPresent()) {
         ledNanos = clock.nanoTime();
         return round;
       }
@@ -40,7 +40,7 @@ class HangCheckTest {
     }
     clock.advance(101 * ROUND_NANOS);
     ledNanos = clock.nanoTime();
-    check.look(true, term, 0, 0);
+    check.recordProgress(true, term, 0, 0);
     assertThat(roundsUntilRestart(1_000)).isBetween(100, 130);
   }
 
@@ -50,7 +50,7 @@ class HangCheckTest {
     response = late;
     assertThat(roundsUntilRestart(130)).isEqualTo(130);
     ledNanos = clock.nanoTime();
-    check.look(true, term, 0, 0);
+    check.recordProgress(true, term, 0, 0);
     late.complete(REASON);
     response = new CompletableFuture<>();
     assertThat(roundsUntilRestart(130)).isEqualTo(130);
@@ -77,8 +77,8 @@ class HangCheckTest {
     do {
       clock.advance(ROUND_NANOS);
       rounds++;
-      check.look(true, term, rounds * ROUND_NANOS, 0);
-    } while (check.find(() -> response).isEmpty());
+      check.recordProgress(true, term, rounds * ROUND_NANOS, 0);
+    } while (check.reasonToRestart(() -> response).isEmpty());
     return rounds;
   }
 }

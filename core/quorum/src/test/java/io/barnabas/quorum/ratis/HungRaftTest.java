@@ -316,7 +316,7 @@ class HungRaftTest {
       nodes.start(1);
       nodes.commit("first");
       RatisGroup group = nodes.get(1).quorum().existingGroup();
-      group.call(() -> {
+      group.submitRatisCall(() -> {
         held.countDown();
         await(enough);
       });

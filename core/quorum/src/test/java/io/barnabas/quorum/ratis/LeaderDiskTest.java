@@ -14,13 +14,13 @@ class LeaderDiskTest {
 
   /** While the other voters have each entry at once. */
   private boolean hangs(long flushed, long last, long nowNanos) {
-    return disk.hangs(flushed, last, true, 1, nowNanos);
+    return disk.isLeaderDiskHung(flushed, last, true, 1, nowNanos);
   }
 
   @Test
   void theLeadershipStaysWhileTheOtherDisksAreNotMuchQuicker() {
     for (int second = 0; second < 3; second++) {
-      assertThat(disk.hangs(4, 5, false, 1, BEGIN + second * SECOND)).isFalse();
+      assertThat(disk.isLeaderDiskHung(4, 5, false, 1, BEGIN + second * SECOND)).isFalse();
     }
     for (int second = 3; second < 12; second++) {
       assertThat(hangs(4, 5, BEGIN + second * SECOND)).isFalse();
@@ -30,9 +30,9 @@ class LeaderDiskTest {
 
   @Test
   void thePatienceGrowsWithTheElectionTimeoutsUpToSixSeconds() {
-    assertThat(disk.hangs(4, 5, true, 16, BEGIN)).isFalse();
-    assertThat(disk.hangs(4, 5, true, 16, BEGIN + 5 * SECOND)).isFalse();
-    assertThat(disk.hangs(4, 5, true, 16, BEGIN + 6 * SECOND)).isTrue();
+    assertThat(disk.isLeaderDiskHung(4, 5, true, 16, BEGIN)).isFalse();
+    assertThat(disk.isLeaderDiskHung(4, 5, true, 16, BEGIN + 5 * SECOND)).isFalse();
+    assertThat(disk.isLeaderDiskHung(4, 5, true, 16, BEGIN + 6 * SECOND)).isTrue();
   }
 
   @Test
@@ -63,7 +63,7 @@ class LeaderDiskTest {
   @Test
   void aNewLeadershipRestartsTheDiskTimeout() {
     assertThat(hangs(4, 5, BEGIN)).isFalse();
-    disk.forget();
+    disk.reset();
     assertThat(hangs(4, 5, BEGIN + 9 * SECOND)).isFalse();
   }
 }

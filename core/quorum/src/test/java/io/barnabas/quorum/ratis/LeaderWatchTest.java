@@ -167,7 +167,7 @@ class LeaderWatchTest {
       CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
       rpc.watch(TestNodes.HOST, nodes.options(1).port(), cancelled::complete).cancel();
       // What is asked on the same connection gets its response after the watch was opened.
-      rpc.ask(
+      rpc.sendRequest(
               TestNodes.HOST,
               nodes.options(1).port(),
               new MembershipMessage.MembershipQuery(
@@ -207,7 +207,7 @@ class LeaderWatchTest {
               new CommitReporter(witness),
               new Proposals(nodes.world.clock(), 1));
       group.leaderChanged(RaftPeerId.valueOf("2-" + nodes.directoryId(2)), 7);
-      group.tellLeader();
+      group.reportLeaderToListener();
       assertThat(group.leadership()).isEqualTo(new Leadership(OptionalInt.of(2), 7, false));
       listening.close();
     }

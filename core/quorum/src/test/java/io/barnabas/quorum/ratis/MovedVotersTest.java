@@ -87,13 +87,14 @@ class MovedVotersTest {
               Optional.empty(),
               Comparison.NONE);
 
-      addresses.heardFrom(copy, voters);
-      addresses.check(voters, _ -> CompletableFuture.completedFuture(runs));
-      assertThat(addresses.of(original)).isEqualTo(original);
+      addresses.recordAddressFromRequest(copy, voters);
+      addresses.confirmMovedVoters(voters, _ -> CompletableFuture.completedFuture(runs));
+      assertThat(addresses.withCurrentAddress(original)).isEqualTo(original);
 
-      addresses.heardFrom(copy, voters);
-      addresses.check(voters, _ -> CompletableFuture.failedFuture(new IOException("refused")));
-      assertThat(addresses.of(original)).isEqualTo(copy);
+      addresses.recordAddressFromRequest(copy, voters);
+      addresses.confirmMovedVoters(
+          voters, _ -> CompletableFuture.failedFuture(new IOException("refused")));
+      assertThat(addresses.withCurrentAddress(original)).isEqualTo(copy);
     }
   }
 
@@ -109,25 +110,25 @@ class MovedVotersTest {
       nodes.start(3);
       commitAndRead(nodes, "after", 3);
       while (nodes.awaitActive() == 3) {
-        boolean _ = nodes.get(3).quorum().handOver();
+        boolean _ = nodes.get(3).quorum().transferLeadership();
       }
 
       RatisOptions copy = copies.options(3, nodes.options(3).voters());
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), copy)) {
         Bootstrap bootstrap = new Bootstrap(copy, copy.self(), rpc);
         Rejoin rejoin = new Rejoin(nodes.world.clock(), copy, copy.self(), rpc, bootstrap);
-        ClusterFile own = bootstrap.remembered().orElseThrow();
-        rejoin.recall(own);
-        Bootstrap.Round round = rejoin.ask(own);
+        ClusterFile own = bootstrap.readClusterFile().orElseThrow();
+        rejoin.loadStoredLog(own);
+        Bootstrap.Round round = rejoin.tryRejoin(own);
         while (round.cluster().isEmpty() && !round.obstacle().contains("copy of")) {
-          round = rejoin.ask(own);
+          round = rejoin.tryRejoin(own);
         }
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle()).contains(":" + nodes.options(3).port(), "stop one of them");
 
         nodes.stop(3);
         while (round.cluster().isEmpty()) {
-          round = rejoin.ask(bootstrap.remembered().orElseThrow());
+          round = rejoin.tryRejoin(bootstrap.readClusterFile().orElseThrow());
         }
         assertThat(round.cluster().get().voters())
             .as("it joins as a new member, because it lacks the original's votes")

@@ -34,7 +34,7 @@ class OlderCopyTest {
         awaitConflicts(nodes, 2);
         // The conflict stays when the leader changes, and when its log has grown past the entry.
         nodes.commitAll("other", 20);
-        nodes.get(nodes.awaitActive()).quorum().handOver();
+        nodes.get(nodes.awaitActive()).quorum().transferLeadership();
         nodes.commit("of the next leader");
         awaitConflicts(nodes, 2);
         assertThat(intact.bootstrapped()).isNotDone();

@@ -62,11 +62,11 @@ class PromisedVoteTest {
       RatisOptions options = nodes.options(2);
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
         Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
-        ClusterFile own = bootstrap.remembered().orElseThrow();
+        ClusterFile own = bootstrap.readClusterFile().orElseThrow();
         Rejoin returning = new Rejoin(nodes.world.clock(), options, options.self(), rpc, bootstrap);
-        returning.recall(own);
+        returning.loadStoredLog(own);
         assertThat(returning.voters(own)).hasSize(2);
-        ClusterFile joined = returning.ask(own).cluster().orElseThrow();
+        ClusterFile joined = returning.tryRejoin(own).cluster().orElseThrow();
         assertThat(returning.voters(joined)).containsExactly(nodes.options(1).self());
       }
     }
@@ -86,7 +86,7 @@ class PromisedVoteTest {
             new MembershipTasks(nodes.world, options, options.self(), rpc, bootstrap);
         Optional<String> refusal;
         do {
-          refusal = tasks.join(cluster, null, true, true);
+          refusal = tasks.pollJoinRequest(cluster, null, true, true);
           nodes.world.threads().sleep(1_000_000);
         } while (refusal.isEmpty());
         assertThat(refusal.get()).contains("runs an older release");

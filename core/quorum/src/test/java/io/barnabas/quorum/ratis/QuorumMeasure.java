@@ -136,7 +136,7 @@ final class QuorumMeasure {
     }
 
     @Override
-    public void led(Leadership leadership) {
+    public void onLeadershipChanged(Leadership leadership) {
       if (leadership.active()) {
         activated.accept(leadership);
       }

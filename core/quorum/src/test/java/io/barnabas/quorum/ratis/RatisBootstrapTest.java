@@ -86,10 +86,13 @@ class RatisBootstrapTest {
             new MembershipQuery(Kind.GREET, Optional.empty(), first.self(), false);
         Bootstrap.Round round =
             bootstrap.bootstrapIfAllAgree(
-                bootstrap.greetings().greetPatiently(greeting, first.voters()).join(),
+                bootstrap
+                    .discovery()
+                    .queryControllersWithLongTimeout(greeting, first.voters())
+                    .join(),
                 Optional.empty());
         assertThat(round.obstacle()).contains("node %s has partitions".formatted(withPartitions));
-        assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
+        assertThat(RatisQuorum.hasClusterFile(first.directory())).isFalse();
         assertThat(second.bootstrapped()).isNotDone();
       }
     }
@@ -105,8 +108,9 @@ class RatisBootstrapTest {
         MembershipQuery ofBroker =
             new MembershipQuery(
                 Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
-        rpc.ask(TestNodes.HOST, nodes.options(2).port(), ofBroker, 60_000).join();
-        Bootstrap.Round round = new Bootstrap(first, first.self(), rpc).ask();
+        rpc.sendRequest(TestNodes.HOST, nodes.options(2).port(), ofBroker, 60_000).join();
+        Bootstrap.Round round =
+            new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle()).contains("node 3 belongs to the cluster");
       }
@@ -125,9 +129,9 @@ class RatisBootstrapTest {
           nodes.options(2, clusterId, ExistingData.none().withOrphansIn(Path.of("second")));
       try (RatisQuorum _ = RatisQuorum.open(RealWorld.create(), second);
           MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
-        assertThat(new Bootstrap(first, first.self(), rpc).ask().obstacle())
+        assertThat(new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster().obstacle())
             .contains("node 2 has partitions");
-        assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
+        assertThat(RatisQuorum.hasClusterFile(first.directory())).isFalse();
       }
     }
   }
@@ -187,12 +191,13 @@ class RatisBootstrapTest {
       RatisOptions three = nodes.options(1);
       try (RatisQuorum third = RatisQuorum.open(nodes.world, nodes.options(3));
           MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), three)) {
-        Bootstrap.Round round = new Bootstrap(three, self(three), rpc).ask();
+        Bootstrap.Round round = new Bootstrap(three, self(three), rpc).discoverOrBootstrapCluster();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
             .contains("another controller.quorum.voters ([1, 2]) than this node ([1, 2, 3])");
         assertThat(third.bootstrapped()).isNotDone();
-        assertThat(new Bootstrap(alone, self(alone), rpc).ask().cluster()).isPresent();
+        assertThat(new Bootstrap(alone, self(alone), rpc).discoverOrBootstrapCluster().cluster())
+            .isPresent();
       }
     }
   }
@@ -206,13 +211,13 @@ class RatisBootstrapTest {
       ClusterFile own = new ClusterFile(new UUID(1, 1), self(options), List.of(), true);
       RatisOptions.Voter second = options.voters().get(1);
       RatisOptions.Voter third = options.voters().get(2);
-      assertThat(bootstrap.disagreement(own, Map.of())).isEmpty();
-      assertThat(bootstrap.disagreement(own, Map.of(second, of(new UUID(1, 1), options))))
+      assertThat(bootstrap.checkForOtherClusters(own, Map.of())).isEmpty();
+      assertThat(bootstrap.checkForOtherClusters(own, Map.of(second, of(new UUID(1, 1), options))))
           .isEmpty();
-      assertThat(bootstrap.disagreement(own, Map.of(second, of(new UUID(2, 2), options))))
+      assertThat(bootstrap.checkForOtherClusters(own, Map.of(second, of(new UUID(2, 2), options))))
           .hasValueSatisfying(text -> assertThat(text).contains(ClusterIds.text(new UUID(2, 2))));
       assertThatThrownBy(() ->
-              bootstrap.disagreement(
+              bootstrap.checkForOtherClusters(
                   own,
                   Map.of(second, of(new UUID(2, 2), options), third, of(new UUID(2, 2), options))))
           .isInstanceOf(IOException.class)
@@ -229,7 +234,7 @@ class RatisBootstrapTest {
         List.of(),
         List.of(),
         "",
-        Optional.of(MembershipStatus.usual(clusterId)),
+        Optional.of(MembershipStatus.assumedForOldRelease(clusterId)),
         MembershipMessage.Comparison.NONE);
   }
 
@@ -297,7 +302,7 @@ class RatisBootstrapTest {
       nodes.commit("first");
       Path log = nodes.directory(1).resolve(nodes.get(1).quorum().clusterId().toString());
       nodes.stop(1);
-      assertThat(RatisQuorum.isKnownIn(nodes.directory(1))).isTrue();
+      assertThat(RatisQuorum.hasClusterFile(nodes.directory(1))).isTrue();
       delete(log.resolve("current"));
       assertThatThrownBy(() -> nodes.start(1))
           .isInstanceOf(IOException.class)

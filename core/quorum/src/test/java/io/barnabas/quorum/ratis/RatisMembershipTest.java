@@ -220,7 +220,7 @@ class RatisMembershipTest {
         String refusal = "";
         while (!refusal.contains("cannot be reached")) {
           refusal =
-              rpc.ask(
+              rpc.sendRequest(
                       leader.host(),
                       leader.port(),
                       new MembershipMessage.MembershipQuery(

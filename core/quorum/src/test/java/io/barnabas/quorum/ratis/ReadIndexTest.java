@@ -187,7 +187,7 @@ class ReadIndexTest {
     while (!division.getInfo().isLeader()) {
       RaftPeerId leader = division.getInfo().getLeaderId();
       if (division.getInfo().isFollower()) {
-        LeaderWatch.stand(division, leader == null ? division.getId() : leader);
+        LeaderWatch.startElectionNow(division, leader == null ? division.getId() : leader);
       }
       nodes.world.threads().sleep(1_000_000);
     }

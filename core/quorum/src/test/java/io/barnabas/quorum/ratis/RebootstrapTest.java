@@ -63,7 +63,7 @@ class RebootstrapTest {
       }
     }
     return new ExistingData(
-        Optional.of(origin(nodes, SingleNodeQuorum.stored(nodes.world, directory))),
+        Optional.of(origin(nodes, SingleNodeQuorum.storedEntries(nodes.world, directory))),
         stored -> origin(nodes, stored));
   }
 
@@ -105,7 +105,7 @@ class RebootstrapTest {
       delete(nodes.directory(1));
       RatisOptions old = nodes.options(1, clusterId, alone);
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), old)) {
-        Bootstrap.Round unheard = new Bootstrap(old, old.self(), rpc).ask();
+        Bootstrap.Round unheard = new Bootstrap(old, old.self(), rpc).discoverOrBootstrapCluster();
         assertThat(unheard.cluster()).isEmpty();
         assertThat(unheard.obstacle()).contains("2@", "3@", "do not respond");
       }
@@ -175,10 +175,10 @@ class RebootstrapTest {
     RatisOptions options = nodes.options(node).with(heritage(nodes));
     try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
       Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
-      ClusterFile own = bootstrap.remembered().orElseThrow();
+      ClusterFile own = bootstrap.readClusterFile().orElseThrow();
       Rejoin returning = new Rejoin(nodes.world.clock(), options, options.self(), rpc, bootstrap);
-      returning.recall(own);
-      return returning.ask(own);
+      returning.loadStoredLog(own);
+      return returning.tryRejoin(own);
     }
   }
 
@@ -224,14 +224,14 @@ class RebootstrapTest {
       List<String> entries = new ArrayList<>(nodes.commitAll("a", 5));
       awaitEntries(nodes, entries, 1, 2, 3);
       nodes.stop(1);
-      assertThat(lost(nodes, 1).others())
+      assertThat(lost(nodes, 1).probeOtherVoters())
           .extracting(LostMajority.Other::state)
           .containsOnly(State.RUNNING);
       nodes.stop(2, 3);
       UUID oldDisk = nodes.directoryId(2);
       nodes.loseDisk(3);
       try (RatisQuorum _ = nodes.open(3)) {
-        assertThat(lost(nodes, 1).others())
+        assertThat(lost(nodes, 1).probeOtherVoters())
             .extracting(LostMajority.Other::state)
             .containsExactly(State.SILENT, State.EMPTY);
       }

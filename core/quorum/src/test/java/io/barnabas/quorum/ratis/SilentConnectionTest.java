@@ -97,9 +97,11 @@ class SilentConnectionTest {
       way.silence();
       clock.advanceAndRunTimers(10 * MAX_SILENCE_NANOS);
       CompletableFuture<Response> lost = greet(nodes, rpc, way.port());
-      assertThatThrownBy(ask(nodes, rpc, way.port(), 500)::join).matches(MembershipRpc::isLate);
+      assertThatThrownBy(ask(nodes, rpc, way.port(), 500)::join).matches(MembershipRpc::isTimeout);
       clock.advanceAndRunTimers(MAX_SILENCE_NANOS);
-      assertThatThrownBy(lost::join).matches(MembershipRpc::isLate).hasMessageContaining("silent");
+      assertThatThrownBy(lost::join)
+          .matches(MembershipRpc::isTimeout)
+          .hasMessageContaining("silent");
       assertThat(greet(nodes, rpc, way.port()).join().clusterId()).isPresent();
     }
   }
@@ -121,7 +123,7 @@ class SilentConnectionTest {
   private static CompletableFuture<Response> ask(
       TestNodes nodes, MembershipRpc rpc, int port, long timeoutMs) {
     var query = new MembershipQuery(Kind.GREET, Optional.empty(), nodes.options(2).self(), false);
-    return rpc.ask(TestNodes.HOST, port, query, timeoutMs);
+    return rpc.sendRequest(TestNodes.HOST, port, query, timeoutMs);
   }
 
   private static Forwarder forwarderTo(TestNodes nodes, int node) throws IOException {

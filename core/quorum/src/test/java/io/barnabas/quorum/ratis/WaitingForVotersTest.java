@@ -29,14 +29,14 @@ class WaitingForVotersTest {
     WaitWarnings obstacles =
         new WaitWarnings(clock, (level, line) -> lines.add(level + " " + line));
     for (int second = 0; second <= 60; second++) {
-      obstacles.tell("Waiting", round);
+      obstacles.logWaitReason("Waiting", round);
       clock.advance(TimeUnit.SECONDS.toNanos(1));
     }
     assertThat(lines)
         .hasSizeGreaterThan(1)
         .allSatisfy(line ->
             assertThat(line).startsWith("INFO").contains("2@127.0.0.1").doesNotContain("lost"));
-    obstacles.tell("Waiting", round);
+    obstacles.logWaitReason("Waiting", round);
     assertThat(lines.getLast()).startsWith("WARN").contains("2@127.0.0.1", "disks are lost");
   }
 
@@ -48,10 +48,10 @@ class WaitingForVotersTest {
       RatisOptions options = nodes.options(1);
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
         Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
-        ClusterFile own = bootstrap.remembered().orElseThrow();
+        ClusterFile own = bootstrap.readClusterFile().orElseThrow();
         Rejoin returning = new Rejoin(nodes.world.clock(), options, options.self(), rpc, bootstrap);
-        returning.recall(own);
-        return returning.ask(own);
+        returning.loadStoredLog(own);
+        return returning.tryRejoin(own);
       }
     }
   }

@@ -63,7 +63,7 @@ public final class Witness implements CommitListener {
   }
 
   @Override
-  public void led(Leadership leadership) {
+  public void onLeadershipChanged(Leadership leadership) {
     change(() -> {
       if (!leaderships.isEmpty() && leadership.epoch() < leaderships.getLast().epoch()) {
         throw new IllegalStateException("Epochs go back: " + leaderships + leadership);

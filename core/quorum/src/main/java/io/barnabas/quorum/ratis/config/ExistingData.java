@@ -8,19 +8,22 @@ import java.util.Optional;
 
 /**
  * The data that a node already has when it joins or bootstraps a quorum of several nodes.
- * @param alone its metadata from when it was a standalone node; it bootstraps the quorum with that
+ *
+ * @param standaloneState its metadata from when it was a standalone node; it bootstraps the quorum
+ *     with that
  * @param maker builds the state of a cluster that is re-bootstrapped from this node's files
  * @param orphans a directory with partitions whose metadata this node lacks; if present, the node
- * prevents bootstrapping a new cluster
+ *     prevents bootstrapping a new cluster
  * @param plan the metadata that was taken over from Kafka, until the node has joined its cluster
  */
 public record ExistingData(
-    Optional<InitialState> alone,
+    Optional<InitialState> standaloneState,
     InitialState.Maker maker,
     Optional<Path> orphans,
     Optional<Plan> plan) {
   /**
    * The initial metadata of a cluster that is taken over from Kafka. All of its nodes have a copy.
+   *
    * @param digest a hash of the state, which identifies the plan
    */
   public record Plan(long digest, InitialState state) {
@@ -31,18 +34,18 @@ public record ExistingData(
   }
 
   /** Describes a node that has neither a takeover plan nor partitions without metadata. */
-  public ExistingData(Optional<InitialState> alone, InitialState.Maker maker) {
-    this(alone, maker, Optional.empty(), Optional.empty());
+  public ExistingData(Optional<InitialState> standaloneState, InitialState.Maker maker) {
+    this(standaloneState, maker, Optional.empty(), Optional.empty());
   }
 
   /** Returns a copy that names a directory with partitions whose metadata this node lacks. */
   public ExistingData withOrphansIn(Path directory) {
-    return new ExistingData(alone, maker, Optional.of(directory), plan);
+    return new ExistingData(standaloneState, maker, Optional.of(directory), plan);
   }
 
   /** Returns a copy with the plan by which this node's directories were taken over from Kafka. */
-  public ExistingData with(Plan applied) {
-    return new ExistingData(alone, maker, orphans, Optional.of(applied));
+  public ExistingData withTakeoverPlan(Plan applied) {
+    return new ExistingData(standaloneState, maker, orphans, Optional.of(applied));
   }
 
   /**

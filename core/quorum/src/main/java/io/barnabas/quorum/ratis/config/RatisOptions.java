@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 /**
  * This node's identity, the addresses of the quorum's voters, and the other options of a Raft
  * quorum.
+ *
  * @param directory used only by the quorum; created if it does not exist
  * @param nodeId 0 or more
  * @param directoryId the random id of the node's data directory, which stays with the disk
@@ -22,10 +23,10 @@ import java.util.function.Supplier;
  * @param host the host at which the other nodes reach this one
  * @param port the port at which the other nodes reach this one
  * @param voters the one to five nodes that bootstrap the cluster, perhaps without this node;
- * afterwards only addresses to contact
+ *     afterwards only addresses to contact
  * @param tls protects the traffic in both directions; plain text without it
  * @param tuning the timeouts and size limits
- * @param heritage the data that the node already has
+ * @param existingData the data that the node already has
  * @param streams empty if Ratis binds the port and opens all connections itself
  */
 public record RatisOptions(
@@ -41,7 +42,7 @@ public record RatisOptions(
     List<Voter> voters,
     Optional<RatisTls> tls,
     RatisTuning tuning,
-    ExistingData heritage,
+    ExistingData existingData,
     Roles roles,
     Optional<RatisStreams> streams) {
   public RatisOptions(
@@ -85,7 +86,7 @@ public record RatisOptions(
    * controller if it is a voter.
    */
   public RatisOptions with(Roles other) {
-    return with(heritage, other, streams);
+    return with(existingData, other, streams);
   }
 
   /**
@@ -93,7 +94,7 @@ public record RatisOptions(
    * binds the port, if there is one.
    */
   public RatisOptions with(RatisStreams other) {
-    return with(heritage, roles, Optional.of(other));
+    return with(existingData, roles, Optional.of(other));
   }
 
   private RatisOptions with(
@@ -130,8 +131,9 @@ public record RatisOptions(
 
   /**
    * The roles that the settings give this node.
+   *
    * @param autoJoins whether the node requests to become a voter whenever it is a controller that
-   * is not one
+   *     is not one
    */
   public record Roles(boolean isBroker, boolean isController, boolean autoJoins) {}
 

@@ -51,11 +51,11 @@ public final class RatisSettings {
     setStorage(properties, options.directory().resolve("none"));
     RaftServerConfigKeys.setRemovedGroupsDir(
         properties, options.directory().resolve("removed").toFile());
-    times(properties);
-    log(properties, tuning);
-    snapshots(properties, tuning);
-    threads(properties);
-    network(properties, options, tuning);
+    configureTimeouts(properties);
+    configureLog(properties, tuning);
+    configureSnapshots(properties, tuning);
+    configureThreads(properties);
+    configureNetwork(properties, options, tuning);
     return properties;
   }
 
@@ -98,7 +98,7 @@ public final class RatisSettings {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, max);
   }
 
-  private static void times(RaftProperties properties) {
+  private static void configureTimeouts(RaftProperties properties) {
     RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
     // For the server, this setting is the process pause after which a leader resigns. That is
     // disabled, because only the followers can tell whether a new leader is needed.
@@ -121,7 +121,7 @@ public final class RatisSettings {
     return tuning.maxEntryBytes() + ENTRY_OVERHEAD_BYTES;
   }
 
-  private static void log(RaftProperties properties, RatisTuning tuning) {
+  private static void configureLog(RaftProperties properties, RatisTuning tuning) {
     int entryBytes = entryBytes(tuning);
     // UnflushedEntries depends on this setting, which is also Ratis's default.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
@@ -142,7 +142,7 @@ public final class RatisSettings {
         properties, SizeInBytes.valueOf(Math.max(64L << 20, 8L * entryBytes)));
   }
 
-  private static void snapshots(RaftProperties properties, RatisTuning tuning) {
+  private static void configureSnapshots(RaftProperties properties, RatisTuning tuning) {
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
     RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(
         properties, tuning.snapshotAfterEntries());
@@ -157,7 +157,7 @@ public final class RatisSettings {
         properties, SizeInBytes.valueOf(1 << 20));
   }
 
-  private static void threads(RaftProperties properties) {
+  private static void configureThreads(RaftProperties properties) {
     RaftServerConfigKeys.ThreadPool.setClientCached(properties, true);
     RaftServerConfigKeys.ThreadPool.setServerCached(properties, true);
     RaftServerConfigKeys.ThreadPool.setProxyCached(properties, true);
@@ -166,7 +166,8 @@ public final class RatisSettings {
     // shuts such groups down.
   }
 
-  private static void network(RaftProperties properties, RatisOptions options, RatisTuning tuning) {
+  private static void configureNetwork(
+      RaftProperties properties, RatisOptions options, RatisTuning tuning) {
     if (!options.bindHost().isEmpty()) {
       GrpcConfigKeys.Server.setHost(properties, options.bindHost());
     }
@@ -182,9 +183,9 @@ public final class RatisSettings {
   public static Parameters parameters(
       RatisOptions options, GrpcServices.Customizer services, LeadershipCheck check) {
     Parameters parameters = new Parameters();
-    CheckedTransport.tell(parameters, check);
+    CheckedTransport.setLeadershipCheck(parameters, check);
     GrpcConfigKeys.Server.setServicesCustomizer(parameters, withProtocols(options, services));
-    connectingTls(options).ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
+    outgoingTlsConfig(options).ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
     return parameters;
   }
 
@@ -201,7 +202,7 @@ public final class RatisSettings {
           .tls()
           .filter(tls -> tls instanceof RatisTls.BesidePlainText || options.streams().isPresent())
           .ifPresent(tls -> server.protocolNegotiator(new TlsOrPlainText(tlsConfig(tls))));
-      return options.streams().map(streams -> streams.serving(server)).orElse(server);
+      return options.streams().map(streams -> streams.configureServer(server)).orElse(server);
     };
   }
 
@@ -209,7 +210,7 @@ public final class RatisSettings {
    * Returns the TLS configuration for the quorum connections that this node opens, or empty if they
    * use plain text.
    */
-  public static Optional<GrpcTlsConfig> connectingTls(RatisOptions options) {
+  public static Optional<GrpcTlsConfig> outgoingTlsConfig(RatisOptions options) {
     return options.tls().filter(RatisTls::connectsWithTls).map(RatisSettings::tlsConfig);
   }
 

@@ -17,7 +17,7 @@ final class CommitEntries {
    * Returns whether the leader will still append an entry with the commit index to this log, even
    * if nothing more is proposed.
    */
-  static boolean isOneDue(RaftLog log) {
+  static boolean isCommitEntryDue(RaftLog log) {
     // The commit of index 0 gets no entry.
     long covered = 0;
     try {

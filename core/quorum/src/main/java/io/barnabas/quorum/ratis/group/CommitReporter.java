@@ -26,7 +26,7 @@ public final class CommitReporter {
   /** The newest leadership, which the listener may not know yet. */
   private Leadership newest = Leadership.NONE;
 
-  private volatile Leadership told = Leadership.NONE;
+  private volatile Leadership reportedLeadership = Leadership.NONE;
 
   public CommitReporter(CommitListener listener) {
     this.listener = listener;
@@ -36,11 +36,11 @@ public final class CommitReporter {
     return index;
   }
 
-  Leadership told() {
-    return told;
+  Leadership reportedLeadership() {
+    return reportedLeadership;
   }
 
-  void committed(long entryIndex, byte[] entry) {
+  void deliverEntry(long entryIndex, byte[] entry) {
     turn.lock();
     try {
       if (entryIndex <= index || ended) {
@@ -82,12 +82,12 @@ public final class CommitReporter {
    * Reports that this node is the active controller: it leads and has applied everything committed
    * before the epoch. Ignored if the leadership has changed since.
    */
-  void active(int nodeId, int epoch) {
+  void reportActive(int nodeId, int epoch) {
     turn.lock();
     try {
       // The loss of this leadership may already have been reported.
       if (epoch == newest.epoch() && newest.leaderId().equals(OptionalInt.of(nodeId))) {
-        tell(new Leadership(OptionalInt.of(nodeId), epoch, true));
+        publishLeadership(new Leadership(OptionalInt.of(nodeId), epoch, true));
       }
     } finally {
       turn.unlock();
@@ -98,14 +98,14 @@ public final class CommitReporter {
    * Reports the leader of an epoch to the listener; a null id means that no leader is known.
    * Ignores repetitions and epochs before the newest one.
    */
-  void led(@Nullable Integer leaderId, int epoch) {
+  void reportLeader(@Nullable Integer leaderId, int epoch) {
     turn.lock();
     try {
       OptionalInt leader = leaderId == null ? OptionalInt.empty() : OptionalInt.of(leaderId);
       if (epoch < newest.epoch() || (epoch == newest.epoch() && leader.equals(newest.leaderId()))) {
         return;
       }
-      tell(new Leadership(leader, epoch, false));
+      publishLeadership(new Leadership(leader, epoch, false));
     } finally {
       turn.unlock();
     }
@@ -126,23 +126,23 @@ public final class CommitReporter {
     }
   }
 
-  private void tell(Leadership leadership) {
+  private void publishLeadership(Leadership leadership) {
     newest = leadership;
-    if (!ended && !leadership.equals(told)) {
+    if (!ended && !leadership.equals(reportedLeadership)) {
       log(leadership);
       // The field is set first, because another thread may propose as soon as the listener is
       // notified.
-      told = leadership;
-      listener.led(leadership);
+      reportedLeadership = leadership;
+      listener.onLeadershipChanged(leadership);
     }
   }
 
-  void failed(IOException cause) {
+  void reportFailure(IOException cause) {
     turn.lock();
     try {
       if (!ended) {
         ended = true;
-        told = new Leadership(OptionalInt.empty(), told.epoch(), false);
+        reportedLeadership = new Leadership(OptionalInt.empty(), reportedLeadership.epoch(), false);
         listener.failed(cause);
       }
     } finally {
@@ -151,7 +151,7 @@ public final class CommitReporter {
   }
 
   /** Stops all further notifications to the listener. */
-  void end() {
+  void stopReporting() {
     turn.runLocked(() -> ended = true);
   }
 }

@@ -46,7 +46,7 @@ final class GroupRestart {
       stop = stopNode();
       ending = stop;
     }
-    if (!endsInTime(stop)) {
+    if (!awaitStop(stop)) {
       QuorumLogger.LOG.warn("The quorum's server hangs on this node and does not stop");
     }
     return stop.isDone();
@@ -59,7 +59,7 @@ final class GroupRestart {
    */
   void start(boolean hasStopped) throws IOException {
     try {
-      node.goOn(cluster, votesNext);
+      node.startGroupAgain(cluster, votesNext);
       ending = null;
     } catch (IOException e) {
       if (hasStopped) {
@@ -86,7 +86,7 @@ final class GroupRestart {
     return stopped;
   }
 
-  private boolean endsInTime(CompletableFuture<Boolean> stop) throws IOException {
+  private boolean awaitStop(CompletableFuture<Boolean> stop) throws IOException {
     CompletableFuture<Boolean> late = new CompletableFuture<>();
     Clock.Timer limit = world.clock().schedule(STOP_NANOS, () -> late.complete(false));
     try {

@@ -41,9 +41,10 @@ public final class LeaderSilence {
   /**
    * Starts or resets the measurement of the time without a leader. The supervisor calls this in
    * each round.
+   *
    * @param led whether a leader is known
    */
-  public void look(boolean led) {
+  public void recordLeaderPresence(boolean led) {
     if (led) {
       leaderlessNanos = OptionalLong.empty();
     } else if (leaderlessNanos.isEmpty()) {
@@ -52,7 +53,7 @@ public final class LeaderSilence {
   }
 
   /** Returns whether no leader has been known for more than the given number of milliseconds. */
-  public boolean isLeaderless(long ms) {
+  public boolean isLeaderlessFor(long ms) {
     return leaderlessNanos.isPresent()
         && clock.nanoTime() - leaderlessNanos.getAsLong() > ms * MILLISECOND_NANOS;
   }
@@ -63,23 +64,23 @@ public final class LeaderSilence {
    * Ratis treats a member that stopped between two roles as a follower, which never times out its
    * leader.
    */
-  public boolean isForgotten(RaftServer.Division division, QuorumMember self) {
+  public boolean isDroppedByLeader(RaftServer.Division division, QuorumMember self) {
     boolean listens = division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER;
     return (listens || !PeerNames.contains(division.getRaftConf().getCurrentPeers(), self))
-        && (isLeaderless(listens && hasMoved(division, self) ? MOVED_MS : FORGOTTEN_MS)
-            || isSilent(division, FORGOTTEN_MS));
+        && (isLeaderlessFor(listens && hasMoved(division, self) ? MOVED_MS : FORGOTTEN_MS)
+            || isLeaderSilentFor(division, FORGOTTEN_MS));
   }
 
   private static boolean hasMoved(RaftServer.Division division, QuorumMember self) {
     return PeerNames.members(division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER)).stream()
-        .anyMatch(known -> PeerNames.same(known, self) && !known.equals(self));
+        .anyMatch(known -> PeerNames.isSameMember(known, self) && !known.equals(self));
   }
 
   /**
    * Returns whether the last request from this member's leader arrived more than the given number
    * of milliseconds ago.
    */
-  static boolean isSilent(RaftServer.Division division, long ms) {
+  static boolean isLeaderSilentFor(RaftServer.Division division, long ms) {
     return division
             .getInfo()
             .getRoleInfoProto()

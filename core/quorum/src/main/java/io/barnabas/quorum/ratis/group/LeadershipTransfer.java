@@ -34,7 +34,7 @@ final class LeadershipTransfer {
    * Tries to transfer the leadership to each other voter in turn, blocking up to a second for each.
    * Returns true if this node is not the leader afterwards.
    */
-  boolean carryOut() {
+  boolean transferToBestVoter() {
     RaftServer.Division division = node.division();
     if (division == null) {
       return true;
@@ -48,14 +48,14 @@ final class LeadershipTransfer {
                     .reversed())
             .toList();
     for (RaftPeer next : others) {
-      if (!division.getInfo().isLeader() || isTakenOver(division, next.getId())) {
+      if (!division.getInfo().isLeader() || tryTransferTo(division, next.getId())) {
         return true;
       }
     }
     return !division.getInfo().isLeader();
   }
 
-  boolean isTakenOver(RaftServer.Division division, RaftPeerId next) {
+  boolean tryTransferTo(RaftServer.Division division, RaftPeerId next) {
     var request =
         new TransferLeadershipRequest(
             clientId,
@@ -70,7 +70,7 @@ final class LeadershipTransfer {
       QuorumLogger.LOG.info("Not handed over to {}: {}", next, e.getMessage());
       return false;
     } finally {
-      forget(division, request);
+      clearPendingTransfer(division, request);
     }
   }
 
@@ -79,7 +79,8 @@ final class LeadershipTransfer {
    * transfer that fails at once, such as one to a stopped voter. The leader would then refuse every
    * entry and every other transfer until the next election, and none would come.
    */
-  private static void forget(RaftServer.Division division, TransferLeadershipRequest ended) {
+  private static void clearPendingTransfer(
+      RaftServer.Division division, TransferLeadershipRequest ended) {
     Object transfers = PrivateFields.read(division, "transferLeadership");
     @SuppressWarnings("unchecked") // The cast is safe, because only null is stored.
     var pending = (AtomicReference<@Nullable Object>) PrivateFields.read(transfers, "pending");

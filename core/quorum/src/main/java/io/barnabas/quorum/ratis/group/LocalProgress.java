@@ -30,17 +30,17 @@ final class LocalProgress {
    * Updates the time at which this node was last caught up with the leader. Must be called
    * periodically.
    */
-  void observe(RaftServer.Division division) {
+  void updateCaughtUpTime(RaftServer.Division division) {
     DivisionInfo info = division.getInfo();
     if (info.isLeaderReady()) {
-      caughtUp(0);
+      recordCaughtUp(0);
       return;
     }
     RoleInfoProto role = info.getRoleInfoProto();
     if (role.getFollowerInfo().getLeaderInfo().hasId()
         && info.getLeaderId() != null
         && hasAppliedAll(division)) {
-      caughtUp(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs());
+      recordCaughtUp(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs());
     }
   }
 
@@ -56,20 +56,21 @@ final class LocalProgress {
     return division.getInfo().getLastAppliedIndex() >= committed;
   }
 
-  private void caughtUp(long agoMs) {
+  private void recordCaughtUp(long agoMs) {
     long atNanos = clock.nanoTime() - TimeUnit.MILLISECONDS.toNanos(agoMs);
     caughtUpNanos.accumulateAndGet(atNanos, (known, next) -> next - known > 0 ? next : known);
   }
 
   /**
    * Returns this node's current vote and lag. Never waits.
+   *
    * @param division null before the Raft group has started
    */
-  QuorumStatus.Own of(RaftServer.@Nullable Division division) {
+  QuorumStatus.Own currentVoteAndLag(RaftServer.@Nullable Division division) {
     if (division == null) {
       return new QuorumStatus.Own(OptionalInt.empty(), lagMs());
     }
-    observe(division);
+    updateCaughtUpTime(division);
     return new QuorumStatus.Own(vote(division), division.getInfo().isLeaderReady() ? 0 : lagMs());
   }
 

@@ -18,7 +18,7 @@ final class LogEvictor {
    * group is closed. Does not wait for the thread, because a hung thread may hold the lock that it
    * needs.
    */
-  static void end(RaftServer.Division division) {
+  static void stopEvictionThread(RaftServer.Division division) {
     Object evictor = PrivateFields.read(division.getRaftLog(), "cacheEviction");
     @SuppressWarnings("unchecked") // The cast is safe, because only null is stored.
     AtomicReference<@Nullable Object> holder =

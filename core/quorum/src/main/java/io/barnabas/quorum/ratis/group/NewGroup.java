@@ -31,12 +31,13 @@ public final class NewGroup {
 
   /**
    * Re-bootstraps a cluster from a node's directory, with this node as the only voter.
+   *
    * @param own the directory's current cluster file, which is replaced as the last step
    * @param stored the metadata with which the cluster continues
    */
   public static ClusterFile rebootstrap(RatisOptions options, ClusterFile own, StoredGroup stored)
       throws IOException {
-    InitialState origin = options.heritage().maker().of(stored);
+    InitialState origin = options.existingData().maker().buildFrom(stored);
     // Nodes that were invited to vote but are not voters yet stay invited.
     List<Integer> invited =
         Stream.concat(stored.voters().stream().map(QuorumMember::nodeId), own.invited().stream())
@@ -45,11 +46,11 @@ public final class NewGroup {
             .sorted()
             .toList();
     ClusterFile bootstrapped =
-        own.bootstrapping(
+        own.forRebootstrap(
             new Generation(own.generation().number() + 1, options.newClusterId().get()),
             options.self(),
             invited);
-    long lastTerm = Math.max(origin.epoch(), stored.end().term());
+    long lastTerm = Math.max(origin.epoch(), stored.logEnd().term());
     bootstrap(options.directory(), bootstrapped, origin, lastTerm + SKIPPED_TERMS);
     return bootstrapped;
   }
@@ -57,13 +58,14 @@ public final class NewGroup {
   /**
    * Writes the files of a new Raft group with the given state and one voter. A crash before the end
    * leaves the directory as it was, except for unused files that the next attempt removes.
+   *
    * @param cluster the cluster file that describes the new group; it is written last
    * @param term the term after which the group's own terms begin
    */
   public static void bootstrap(Path directory, ClusterFile cluster, InitialState origin, long term)
       throws IOException {
     Path group = cluster.raftDirectory(directory);
-    remove(cluster.place() == 0 ? group : cluster.storage(directory));
+    remove(cluster.place() == 0 ? group : cluster.storageDirectory(directory));
     Path states = Files.createDirectories(group.resolve("sm"));
     Path current = Files.createDirectories(group.resolve("current"));
     SnapshotFiles.write(
@@ -72,7 +74,8 @@ public final class NewGroup {
     VoteFile.write(
         current.resolve(VoteFile.NAME),
         RaftStorageMetadata.valueOf(term, PeerNames.peerId(cluster.self())));
-    for (Path each : List.of(states, current, group, cluster.storage(directory), directory)) {
+    for (Path each :
+        List.of(states, current, group, cluster.storageDirectory(directory), directory)) {
       SnapshotFiles.fsyncDirectory(each);
     }
     cluster.write(directory);

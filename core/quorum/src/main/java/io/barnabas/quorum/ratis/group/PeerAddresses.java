@@ -26,17 +26,20 @@ public final class PeerAddresses {
    * Makes Ratis use the current addresses of the given voters, and of the observers in the given
    * Raft configuration.
    */
-  public static void follow(
+  public static void updateMemberAddresses(
       World world, RaftNode node, RaftConfiguration members, List<QuorumMember> voters) {
-    members.getCurrentPeers(RaftPeerRole.LISTENER).forEach(observer -> use(world, node, observer));
-    voters.forEach(voter -> use(world, node, PeerNames.peer(voter, RaftPeerRole.FOLLOWER)));
+    members
+        .getCurrentPeers(RaftPeerRole.LISTENER)
+        .forEach(observer -> updateAddress(world, node, observer));
+    voters.forEach(
+        voter -> updateAddress(world, node, PeerNames.peer(voter, RaftPeerRole.FOLLOWER)));
   }
 
   /**
    * Makes Ratis use this address for a member, and closes the connection to its former address. A
    * sender reconnects after its next failure.
    */
-  public static void use(World world, RaftNode node, RaftPeer member) {
+  public static void updateAddress(World world, RaftNode node, RaftPeer member) {
     PeerProxyMap<?> connections = ((GrpcServicesImpl) node.server().getServerRpc()).getProxies();
     CheckedSupplier<? extends Closeable, IOException> former;
     synchronized (PrivateFields.read(connections, "resetLock")) {

@@ -65,7 +65,7 @@ public final class Proposals {
     return proposal;
   }
 
-  synchronized boolean anyOpen() {
+  synchronized boolean hasPending() {
     return !open.isEmpty();
   }
 
@@ -87,7 +87,7 @@ public final class Proposals {
    * Records that a proposal has entered the Raft log. From now on it may be committed, whatever
    * failure Ratis reports.
    */
-  synchronized void reachedLog(long callId) {
+  synchronized void markInRaftLog(long callId) {
     Proposal proposal = open.get(callId);
     if (proposal != null) {
       proposal.reachedLog = true;
@@ -98,7 +98,7 @@ public final class Proposals {
    * Fails a proposal that Ratis has rejected, unless its entry has already entered the Raft log and
    * so may still be committed.
    */
-  void refused(Proposal proposal, IOException reason) {
+  void failUnlessInRaftLog(Proposal proposal, IOException reason) {
     synchronized (this) {
       if (proposal.reachedLog || open.remove(proposal.callId) == null) {
         return;
@@ -110,11 +110,12 @@ public final class Proposals {
   /**
    * Completes pending proposals after a committed Raft entry was processed: the entry's own
    * proposal, and with false all proposals whose expected index is now stale.
+   *
    * @param callId the call id if this process proposed the entry, and otherwise 0
    * @param taken whether the entry was accepted and now has the given {@code index}
    * @param index the index of the last accepted entry
    */
-  void applied(long callId, boolean taken, long index) {
+  void completeAfterApply(long callId, boolean taken, long index) {
     List<Proposal> beaten = new ArrayList<>();
     Proposal own;
     synchronized (this) {
@@ -138,7 +139,7 @@ public final class Proposals {
    * Fails the pending proposals that a newly loaded snapshot has passed. Their outcome is unknown,
    * because the snapshot does not show which entries it includes.
    */
-  void skippedTo(long index) {
+  void failProposalsCoveredBySnapshot(long index) {
     fail(index, new IOException("A snapshot was taken over, in which the entry may be"));
   }
 
@@ -146,7 +147,7 @@ public final class Proposals {
    * Fails all pending proposals with the given reason and rejects new ones, because no more entries
    * will be applied.
    */
-  public void end(IOException reason) {
+  public void failAllAndClose(IOException reason) {
     synchronized (this) {
       if (ended == null) {
         ended = reason;

@@ -43,7 +43,7 @@ final class QuorumStateMachine extends BaseStateMachine {
    * The number of recent mappings from Raft index to quorum index that are kept for reporting other
    * members' progress.
    */
-  private static final int MAX_PLACES = 4096;
+  private static final int MAX_INDEX_MAPPINGS = 4096;
 
   /**
    * Receives the state machine's events other than committed entries. It may be called while Ratis
@@ -64,6 +64,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     /**
      * Called when enough bytes were applied since the last snapshot that another snapshot should be
      * taken.
+     *
      * @param responded must be run once the snapshot is taken or has failed
      */
     void snapshotDue(Runnable responded);
@@ -99,7 +100,7 @@ final class QuorumStateMachine extends BaseStateMachine {
   private int configurationTerm;
 
   /** Maps recent Raft indexes to the quorum's own entry indexes. Guarded by its own monitor. */
-  private final TreeMap<Long, Long> places = new TreeMap<>();
+  private final TreeMap<Long, Long> quorumIndexByRaftIndex = new TreeMap<>();
 
   /**
    * The term in which this node last lost its leadership, or -1. It must not be reported as the
@@ -111,7 +112,7 @@ final class QuorumStateMachine extends BaseStateMachine {
    * The members after the last completed configuration change, or null if none was applied since
    * this state machine started.
    */
-  private volatile @Nullable Settled settled;
+  private volatile @Nullable Settled committedMembers;
 
   /**
    * The quorum's voters and observers after a configuration change that is committed and complete.
@@ -139,7 +140,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     super.initialize(server, groupId, raftStorage);
     division = server.getDivision(groupId);
     storage.init(raftStorage);
-    load();
+    loadLatestSnapshot();
     getLifeCycle().transition(LifeCycle.State.STARTING);
     getLifeCycle().transition(LifeCycle.State.RUNNING);
   }
@@ -166,7 +167,7 @@ final class QuorumStateMachine extends BaseStateMachine {
   public void reinitialize() throws IOException {
     try {
       storage.loadLatestSnapshot();
-      load();
+      loadLatestSnapshot();
       QuorumLogger.LOG.info("A snapshot was received that has all up to entry {}", index);
     } catch (IOException | RuntimeException e) {
       events.failed(new IOException("A snapshot that was received cannot be used", e));
@@ -178,7 +179,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     }
   }
 
-  private void load() throws IOException {
+  private void loadLatestSnapshot() throws IOException {
     var latest = storage.getLatestSnapshot();
     if (latest == null) {
       return;
@@ -186,8 +187,8 @@ final class QuorumStateMachine extends BaseStateMachine {
     SnapshotFiles.Content content = SnapshotFiles.read(latest.getFile().getPath());
     index = content.index();
     setLastAppliedTermIndex(latest.getTermIndex());
-    remember(latest.getTermIndex().getIndex(), index);
-    proposals.skippedTo(index);
+    recordIndexMapping(latest.getTermIndex().getIndex(), index);
+    proposals.failProposalsCoveredBySnapshot(index);
     reporter.loadSnapshot(index, content.state());
   }
 
@@ -212,10 +213,10 @@ final class QuorumStateMachine extends BaseStateMachine {
     }
     Optional<LogEntryProto> last = members;
     if (last.isPresent()) {
-      storage.keepMembers(last.get());
+      storage.persistMembersFile(last.get());
     }
     Path file = storage.write(applied, new SnapshotFiles.Content(index, state));
-    snapshotsDue.taken();
+    snapshotsDue.onSnapshotTaken();
     QuorumLogger.LOG.info("Snapshot {} has all up to entry {}", file.getFileName(), index);
     return applied.getIndex();
   }
@@ -227,7 +228,7 @@ final class QuorumStateMachine extends BaseStateMachine {
 
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction) {
-    proposals.reachedLog(transaction.getClientRequest().getCallId());
+    proposals.markInRaftLog(transaction.getClientRequest().getCallId());
     return transaction;
   }
 
@@ -249,14 +250,14 @@ final class QuorumStateMachine extends BaseStateMachine {
     boolean taken = expectedIndex(data) == index;
     if (taken) {
       index++;
-      reporter.committed(index, entry(data));
+      reporter.deliverEntry(index, entry(data));
     }
-    remember(raftIndex, index);
-    if (snapshotsDue.applied(data.size())) {
-      events.snapshotDue(snapshotsDue::responded);
+    recordIndexMapping(raftIndex, index);
+    if (snapshotsDue.addBytesAndCheckDue(data.size())) {
+      events.snapshotDue(snapshotsDue::onSnapshotRequestEnded);
     }
     boolean own = ClientId.valueOf(entry.getClientId()).equals(ownCalls);
-    proposals.applied(own ? entry.getCallId() : 0, taken, index);
+    proposals.completeAfterApply(own ? entry.getCallId() : 0, taken, index);
   }
 
   /** Encodes a proposal for the Raft log: its expected index as 8 bytes, followed by the entry. */
@@ -293,11 +294,11 @@ final class QuorumStateMachine extends BaseStateMachine {
     return response.getContent().asReadOnlyByteBuffer().getLong();
   }
 
-  private void remember(long raftIndex, long ownIndex) {
-    synchronized (places) {
-      places.put(raftIndex, ownIndex);
-      if (places.size() > MAX_PLACES) {
-        places.pollFirstEntry();
+  private void recordIndexMapping(long raftIndex, long ownIndex) {
+    synchronized (quorumIndexByRaftIndex) {
+      quorumIndexByRaftIndex.put(raftIndex, ownIndex);
+      if (quorumIndexByRaftIndex.size() > MAX_INDEX_MAPPINGS) {
+        quorumIndexByRaftIndex.pollFirstEntry();
       }
     }
   }
@@ -306,18 +307,20 @@ final class QuorumStateMachine extends BaseStateMachine {
    * Converts a Raft index to the quorum's own index of the last entry at or before it. Returns -1
    * if the Raft index is too old to be remembered.
    */
-  long ownIndex(long raftIndex) {
-    synchronized (places) {
-      Map.Entry<Long, Long> place = places.floorEntry(raftIndex);
+  long toQuorumIndex(long raftIndex) {
+    synchronized (quorumIndexByRaftIndex) {
+      Map.Entry<Long, Long> place = quorumIndexByRaftIndex.floorEntry(raftIndex);
       if (place != null) {
         return place.getValue();
       }
-      return places.isEmpty() || places.firstEntry().getValue() <= 1 ? 0 : -1;
+      return quorumIndexByRaftIndex.isEmpty() || quorumIndexByRaftIndex.firstEntry().getValue() <= 1
+          ? 0
+          : -1;
     }
   }
 
-  @Nullable Settled settled() {
-    return settled;
+  @Nullable Settled committedMembers() {
+    return committedMembers;
   }
 
   @Override
@@ -349,7 +352,7 @@ final class QuorumStateMachine extends BaseStateMachine {
                 .setConfigurationEntry(configuration)
                 .build());
     if (configuration.getOldPeersCount() == 0) {
-      settled =
+      committedMembers =
           new Settled(
               PeerNames.members(ProtoUtils.toRaftPeers(configuration.getPeersList())),
               PeerNames.members(ProtoUtils.toRaftPeers(configuration.getListenersList())));
@@ -364,8 +367,8 @@ final class QuorumStateMachine extends BaseStateMachine {
   @Override
   public void notifyLeaderReady() {
     if (configurationTerm > deposedTerm) {
-      reporter.led(nodeId, configurationTerm);
-      reporter.active(nodeId, configurationTerm);
+      reporter.reportLeader(nodeId, configurationTerm);
+      reporter.reportActive(nodeId, configurationTerm);
     }
   }
 

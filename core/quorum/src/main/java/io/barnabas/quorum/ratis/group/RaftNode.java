@@ -63,7 +63,7 @@ public final class RaftNode {
    * Whether the Raft group was started as a voter, so that it can start elections. This changes
    * only with a restart of the group.
    */
-  private volatile boolean mayStand;
+  private volatile boolean wasStartedAsVoter;
 
   private volatile int timeoutFactor = 1;
 
@@ -88,6 +88,7 @@ public final class RaftNode {
 
   /**
    * Starts the Ratis server on the quorum's port, without a Raft group yet.
+   *
    * @param gate admits other servers' requests while the group runs
    * @param check receives the followers' responses
    * @throws IOException with a message for the operator, if the server cannot start
@@ -161,24 +162,25 @@ public final class RaftNode {
 
   /**
    * Starts the Raft group for the first time in this process, from its files on disk if it has any.
+   *
    * @param votes whether this node is a voter according to its files
    */
-  void begin(ClusterFile cluster, boolean votes) throws IOException {
+  void startGroup(ClusterFile cluster, boolean votes) throws IOException {
     Path state = cluster.raftDirectory(options.directory());
-    if (cluster.begun() && !cluster.hasState(options.directory())) {
+    if (cluster.begun() && !cluster.hasRaftFiles(options.directory())) {
       throw new IOException(
           ("%s is gone, in which this node kept what it promised to the quorum; restore it as it"
                   + " was last, or empty the whole data directory %s, not only a part of it, so"
                   + " that the node joins as a new one")
               .formatted(state, options.directory().toAbsolutePath().getParent()));
     }
-    cluster.setEarlierAside(options.directory());
-    cluster.repair(options.directory());
+    cluster.setEarlierGenerationsAside(options.directory());
+    cluster.restoreSnapshotDirectory(options.directory());
     cluster.fsyncOpenSegment(options.directory());
-    Path storage = cluster.makeStorage(options.directory());
+    Path storage = cluster.createStorageDirectory(options.directory());
     RatisSettings.setStorage(properties, storage);
     try {
-      add(cluster, votes);
+      addGroupToServer(cluster, votes);
     } catch (IOException | IllegalStateException e) {
       throw withRemedy(e, state);
     }
@@ -189,10 +191,10 @@ public final class RaftNode {
     }
   }
 
-  private void add(ClusterFile cluster, boolean votes) throws IOException {
+  private void addGroupToServer(ClusterFile cluster, boolean votes) throws IOException {
     RatisSettings.setElectionTimeouts(properties, options.tuning(), votes);
-    mayStand = votes;
-    RatisSettings.setFirstElectionTimeouts(properties, factor());
+    wasStartedAsVoter = votes;
+    RatisSettings.setFirstElectionTimeouts(properties, electionTimeoutFactor());
     RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
     RaftGroup group = RaftGroup.valueOf(groupId, peers(cluster));
     await(
@@ -200,9 +202,9 @@ public final class RaftNode {
             GroupManagementRequest.newAdd(ClientId.randomId(), id, 1, group, false)));
     RaftServer.Division begun = server.getDivision(groupId);
     division = begun;
-    ElectionTimeouts.install(begun, this::factor);
+    ElectionTimeouts.install(begun, this::electionTimeoutFactor);
     VoteFile.install(begun, clock, nanos -> voteNanos.accumulateAndGet(nanos, Math::max));
-    gate.watch(new UnflushedEntries(begun));
+    gate.setUnflushedEntries(new UnflushedEntries(begun));
     gate.open();
   }
 
@@ -214,7 +216,7 @@ public final class RaftNode {
     boolean voter = false;
     for (QuorumMember member : cluster.voters()) {
       peers.add(PeerNames.peer(member, RaftPeerRole.FOLLOWER));
-      voter |= PeerNames.same(member, self);
+      voter |= PeerNames.isSameMember(member, self);
     }
     if (!voter) {
       peers.add(PeerNames.peer(self, RaftPeerRole.LISTENER));
@@ -227,7 +229,7 @@ public final class RaftNode {
    * keeps listening.
    */
   void stop(ClusterFile cluster) throws IOException {
-    prepareEnd();
+    prepareGroupStop();
     RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
     await(
         server.groupManagementAsync(
@@ -238,8 +240,8 @@ public final class RaftNode {
    * Starts the Raft group again after a {@link #stop}. Fails while the previous instance still uses
    * its files.
    */
-  void goOn(ClusterFile cluster, boolean votes) throws IOException {
-    add(cluster, votes);
+  void startGroupAgain(ClusterFile cluster, boolean votes) throws IOException {
+    addGroupToServer(cluster, votes);
   }
 
   private static void await(CompletableFuture<RaftClientReply> reply) throws IOException {
@@ -264,7 +266,7 @@ public final class RaftNode {
    * Opens a new connection to a member that has just started. After a refusal, gRPC pauses before
    * it connects again, even if the member listens by then. A leader's calls do not pause.
    */
-  public void callAnew(QuorumMember started) {
+  public void reconnectTo(QuorumMember started) {
     RaftServer.Division current = division;
     if (current != null && !current.getInfo().isLeader()) {
       server
@@ -281,7 +283,7 @@ public final class RaftNode {
   public void stretchTimeouts(int factor) {
     if (factor != timeoutFactor) {
       timeoutFactor = factor;
-      RatisSettings.setFirstElectionTimeouts(properties, factor());
+      RatisSettings.setFirstElectionTimeouts(properties, electionTimeoutFactor());
     }
   }
 
@@ -289,12 +291,12 @@ public final class RaftNode {
    * Returns the factor by which the election timeouts are currently multiplied. It is 1 for an
    * observer, whose timeout is a day anyway.
    */
-  public int factor() {
-    return mayStand ? timeoutFactor : 1;
+  public int electionTimeoutFactor() {
+    return wasStartedAsVoter ? timeoutFactor : 1;
   }
 
   /** Returns the longest time that storing a vote has taken since the last call, and resets it. */
-  public long takeVoteNanos() {
+  public long takeMaxVoteWriteNanos() {
     return voteNanos.getAndSet(0);
   }
 
@@ -309,8 +311,8 @@ public final class RaftNode {
   }
 
   /** Returns whether the Raft group was started as a voter, so that it can start elections. */
-  public boolean mayStand() {
-    return mayStand;
+  public boolean wasStartedAsVoter() {
+    return wasStartedAsVoter;
   }
 
   /**
@@ -319,12 +321,12 @@ public final class RaftNode {
    * that. But it restarts at once if the leader is silent, since the next election may need this
    * vote: until the restart Ratis refuses it, because its election timer never expires.
    */
-  public boolean mayTakeVote() {
+  public boolean mayRestartAsVoter() {
     RaftServer.Division current = division;
     return current != null
-        && !mayStand
+        && !wasStartedAsVoter
         && (current.getRaftConf().getLogEntryIndex() <= current.getRaftLog().getLastCommittedIndex()
-            || LeaderSilence.isSilent(current, options.tuning().electionTimeoutMaxMs()));
+            || LeaderSilence.isLeaderSilentFor(current, options.tuning().electionTimeoutMaxMs()));
   }
 
   /**
@@ -334,7 +336,7 @@ public final class RaftNode {
    */
   public boolean hasCurrentVote() {
     RaftServer.Division current = division;
-    if (current == null || !mayStand) {
+    if (current == null || !wasStartedAsVoter) {
       return false;
     }
     long nextIndex = current.getRaftLog().getNextIndex();
@@ -364,7 +366,7 @@ public final class RaftNode {
    * Makes Ratis start voting when it is stuck waiting for a first contact from a leader. Sends it
    * an empty heartbeat that appears to come from another voter.
    */
-  public void takePart() {
+  public void unblockVoting() {
     RaftServer.Division current = division;
     if (current == null) {
       return;
@@ -397,7 +399,7 @@ public final class RaftNode {
   /**
    * Returns whether Ratis currently runs this node in a voter's role, as opposed to an observer's.
    */
-  public boolean votes() {
+  public boolean hasVoterRole() {
     RaftServer.Division current = division;
     return current != null && current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
   }
@@ -405,7 +407,7 @@ public final class RaftNode {
   /**
    * Returns whether this node has committed the given Raft index and has further entries after it.
    */
-  public boolean isPast(long index) {
+  public boolean hasCommittedAndPassed(long index) {
     RaftServer.Division current = division;
     return current != null
         && current.getRaftLog().getLastCommittedIndex() >= index
@@ -418,7 +420,7 @@ public final class RaftNode {
    */
   public boolean isCommitEntryDue() {
     RaftServer.Division current = division;
-    return current != null && CommitEntries.isOneDue(current.getRaftLog());
+    return current != null && CommitEntries.isCommitEntryDue(current.getRaftLog());
   }
 
   public @Nullable RaftConfiguration configuration() {
@@ -427,15 +429,15 @@ public final class RaftNode {
   }
 
   public void close() throws IOException {
-    prepareEnd();
+    prepareGroupStop();
     server.close();
   }
 
-  private void prepareEnd() {
+  private void prepareGroupStop() {
     gate.close();
     RaftServer.Division current = division;
     if (current != null) {
-      LogEvictor.end(current);
+      LogEvictor.stopEvictionThread(current);
     }
   }
 }

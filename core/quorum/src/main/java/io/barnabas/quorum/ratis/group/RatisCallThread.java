@@ -43,7 +43,7 @@ final class RatisCallThread {
     try {
       if (!ended) {
         int number = ++threads;
-        thread = world.threads().startPlatform("barnabas-quorum-calls", () -> makeAll(number));
+        thread = world.threads().startPlatform("barnabas-quorum-calls", () -> runCalls(number));
         // The former thread ends, unless it hangs.
         monitor.signalAll();
       }
@@ -54,6 +54,7 @@ final class RatisCallThread {
 
   /**
    * Queues a call into Ratis. Never waits.
+   *
    * @param fail receives the reason if the call is rejected or throws
    */
   void add(Runnable make, Consumer<IOException> fail) {
@@ -73,8 +74,8 @@ final class RatisCallThread {
     fail.accept(refusal);
   }
 
-  private void makeAll(int number) {
-    for (Call call = next(number); call != null; call = next(number)) {
+  private void runCalls(int number) {
+    for (Call call = awaitNextCall(number); call != null; call = awaitNextCall(number)) {
       try {
         call.make().run();
       } catch (RuntimeException e) {
@@ -83,7 +84,7 @@ final class RatisCallThread {
     }
   }
 
-  private @Nullable Call next(int number) {
+  private @Nullable Call awaitNextCall(int number) {
     monitor.lock();
     try {
       while (waiting.isEmpty() && !ended && number == threads) {
@@ -96,7 +97,7 @@ final class RatisCallThread {
   }
 
   /** Rejects new calls, and blocks until the queued calls have been made. */
-  void finish() {
+  void drainAndStop() {
     WorldThread making;
     monitor.lock();
     try {
@@ -112,7 +113,7 @@ final class RatisCallThread {
   }
 
   /** Rejects new calls and fails all queued calls, without waiting for the thread. */
-  void end() {
+  void failQueuedCalls() {
     List<Call> left;
     monitor.lock();
     try {

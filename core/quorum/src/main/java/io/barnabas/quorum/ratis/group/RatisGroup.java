@@ -103,10 +103,11 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   /**
    * Starts the Raft group, and blocks until all entries that this node knows to be committed are
    * delivered to the listener.
+   *
    * @param votes whether this node is a voter according to its files
    */
   public void start(boolean votes) throws IOException {
-    node.begin(cluster, votes);
+    node.startGroup(cluster, votes);
     RaftServer.Division division = Objects.requireNonNull(node.division());
     long committed = division.getRaftLog().getLastCommittedIndex();
     while (failure == null
@@ -151,7 +152,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   public void suspend() throws IOException {
     boolean _ = restart.stop();
     monitor.runLocked(() -> elected = null);
-    reporter.led(null, reporter.told().epoch());
+    reporter.reportLeader(null, reporter.reportedLeadership().epoch());
   }
 
   /** Whether the group runs, and this node does not lead it. */
@@ -179,14 +180,14 @@ public final class RatisGroup implements QuorumStateMachine.Events {
    * Queues an action for the dedicated thread that makes blocking calls into Ratis. A failure is
    * only logged.
    */
-  public void call(Runnable call) {
+  public void submitRatisCall(Runnable call) {
     calls.add(call, cause -> LOG.info("Not done: {}", cause.getMessage()));
   }
 
   /** Makes the supervisor restart the group on its own thread. */
   public void restartSoon() {
     restartDue = true;
-    wake();
+    wakeSupervisor();
   }
 
   /** Schedules a restart of the Raft group after the given delay. The returned timer cancels it. */
@@ -195,12 +196,12 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   }
 
   /** For how long the oldest proposal has waited for Ratis to take it into its log. */
-  public long waitingNanos() {
+  public long oldestProposalWaitNanos() {
     return proposals.waitingNanos();
   }
 
   /** Returns whether a restart of the Raft group was requested, and clears the request. */
-  public boolean takeRestart() {
+  public boolean takeRestartRequest() {
     boolean due = restartDue;
     restartDue = false;
     return due;
@@ -219,7 +220,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   }
 
   public Leadership leadership() {
-    return reporter.told();
+    return reporter.reportedLeadership();
   }
 
   public @Nullable IOException failure() {
@@ -231,7 +232,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   }
 
   public CompletableFuture<Boolean> propose(long expectedIndex, byte[] entry) {
-    if (!reporter.told().active()) {
+    if (!reporter.reportedLeadership().active()) {
       return CompletableFuture.failedFuture(
           new NotLeadingException("This node does not lead the quorum"));
     }
@@ -249,7 +250,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     calls.add(
         () -> submit(proposal, message),
         cause ->
-            proposals.refused(
+            proposals.failUnlessInRaftLog(
                 proposal, new NotAppendedException(String.valueOf(cause.getMessage()))));
     return proposal.outcome();
   }
@@ -260,12 +261,12 @@ public final class RatisGroup implements QuorumStateMachine.Events {
             .whenComplete((reply, thrown) -> {
               Throwable refusal = thrown == null ? reply.getException() : thrown;
               if (refusal != null) {
-                proposals.refused(proposal, refusal(refusal));
+                proposals.failUnlessInRaftLog(proposal, translateRejection(refusal));
               }
             });
   }
 
-  private static IOException refusal(Throwable thrown) {
+  private static IOException translateRejection(Throwable thrown) {
     Throwable cause = JavaUtils.unwrapCompletionException(thrown);
     if (cause instanceof ResourceUnavailableException) {
       return new NotAppendedException("Too much waits for the quorum");
@@ -332,12 +333,12 @@ public final class RatisGroup implements QuorumStateMachine.Events {
 
   @Override
   public void leaderChanged(RaftPeerId leader, long term) {
-    wake(new Elected(leader, term));
+    wakeSupervisor(new Elected(leader, term));
   }
 
   @Override
   public void deposed() {
-    wake(null);
+    wakeSupervisor(null);
   }
 
   /**
@@ -382,15 +383,15 @@ public final class RatisGroup implements QuorumStateMachine.Events {
 
   @Override
   public void configurationChanged() {
-    wake(null);
+    wakeSupervisor(null);
   }
 
   /** Wakes the supervisor's thread, so that it checks the Raft group at once. */
-  public void wake() {
-    wake(null);
+  public void wakeSupervisor() {
+    wakeSupervisor(null);
   }
 
-  private void wake(@Nullable Elected leader) {
+  private void wakeSupervisor(@Nullable Elected leader) {
     monitor.lock();
     try {
       if (leader != null && (elected == null || leader.term() >= elected.term())) {
@@ -406,9 +407,10 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   /**
    * Blocks until the leader or the members change or the supervisor is woken, but at most for the
    * given time.
+   *
    * @return by how many nanoseconds it returns after the deadline; negative if before
    */
-  public long awaitNews(long nanos) {
+  public long awaitGroupEvent(long nanos) {
     long deadlineNanos = world.clock().nanoTime() + nanos;
     monitor.lock();
     try {
@@ -424,7 +426,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
    * Reports the latest leader change to the listener. Also polls Ratis for the absence of a leader,
    * which Ratis never announces.
    */
-  public void tellLeader() {
+  public void reportLeaderToListener() {
     Elected last;
     monitor.lock();
     try {
@@ -434,13 +436,13 @@ public final class RatisGroup implements QuorumStateMachine.Events {
       monitor.unlock();
     }
     if (last != null) {
-      reporter.led(PeerNames.nodeId(last.leader()), Math.toIntExact(last.term()));
+      reporter.reportLeader(PeerNames.nodeId(last.leader()), Math.toIntExact(last.term()));
     }
     RaftServer.Division division = node.division();
     if (division != null) {
       int term = Math.toIntExact(division.getInfo().getCurrentTerm());
       if (division.getInfo().getLeaderId() == null) {
-        reporter.led(null, term);
+        reporter.reportLeader(null, term);
       }
     }
   }
@@ -452,26 +454,26 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     } else {
       failure = cause;
     }
-    wake(null);
+    wakeSupervisor(null);
   }
 
   /**
    * Fails the quorum permanently on this node: logs the cause, notifies the listener, and fails all
    * pending proposals. The supervisor calls this, without holding any of Ratis's locks.
    */
-  public void tellFailure(IOException cause) {
+  public void failPermanently(IOException cause) {
     failure = cause;
     LOG.error("The quorum has failed on this node: {}", cause.getMessage());
-    reporter.failed(cause);
-    proposals.end(cause);
+    reporter.reportFailure(cause);
+    proposals.failAllAndClose(cause);
   }
 
   /**
    * Transfers the leadership to another voter if this node leads. Returns true if this node is not
    * the leader afterwards.
    */
-  public boolean handOver() {
-    return new LeadershipTransfer(node, clientId, proposals::nextCallId).carryOut();
+  public boolean transferLeadership() {
+    return new LeadershipTransfer(node, clientId, proposals::nextCallId).transferToBestVoter();
   }
 
   /**
@@ -480,14 +482,14 @@ public final class RatisGroup implements QuorumStateMachine.Events {
    */
   public void stop() {
     monitor.update(() -> stopping = true);
-    calls.finish();
+    calls.drainAndStop();
     long deadlineNanos = world.clock().nanoTime() + SETTLE_NANOS;
-    while (reporter.told().active()
-        && proposals.anyOpen()
+    while (reporter.reportedLeadership().active()
+        && proposals.hasPending()
         && world.clock().nanoTime() < deadlineNanos) {
       world.threads().sleep(1_000_000);
     }
-    if (!handOver()) {
+    if (!transferLeadership()) {
       LOG.info("Stopping without a successor in the quorum");
     }
   }
@@ -495,8 +497,8 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   /**
    * Stops all notifications to the listener, and fails the calls into Ratis that are still queued.
    */
-  public void end() {
-    calls.end();
-    reporter.end();
+  public void stopCallsAndReporting() {
+    calls.failQueuedCalls();
+    reporter.stopReporting();
   }
 }

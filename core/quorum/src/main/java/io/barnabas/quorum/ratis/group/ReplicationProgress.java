@@ -107,7 +107,7 @@ public final class ReplicationProgress {
    * of members fails, Ratis stops the senders of all members that it does not consider caught up,
    * which always includes observers that were added at run time.
    */
-  public boolean isMemberForgotten() {
+  public boolean isAnyMemberWithoutSender() {
     RaftServer.Division division = node.division();
     if (division == null || !node.isReadyLeader()) {
       return false;
@@ -130,10 +130,10 @@ public final class ReplicationProgress {
    * Records the current time for each member that is caught up with the commit index. Must be
    * called periodically.
    */
-  public void observe() {
+  public void updateCaughtUpTimes() {
     RaftServer.Division division = node.division();
     if (division != null) {
-      own.observe(division);
+      own.updateCaughtUpTime(division);
     }
     if (division == null || !division.getInfo().isLeader()) {
       caughtUpMs.clear();
@@ -173,9 +173,10 @@ public final class ReplicationProgress {
       Leadership leadership, @Nullable QuorumStateMachine machine, long index) {
     RaftServer.Division division = node.division();
     if (division == null || machine == null) {
-      return new QuorumStatus(leadership, index, List.of(), List.of(), own.of(division));
+      return new QuorumStatus(
+          leadership, index, List.of(), List.of(), own.currentVoteAndLag(division));
     }
-    QuorumStateMachine.Settled members = machine.settled();
+    QuorumStateMachine.Settled members = machine.committedMembers();
     if (members == null) {
       members =
           new QuorumStateMachine.Settled(
@@ -186,9 +187,9 @@ public final class ReplicationProgress {
     return new QuorumStatus(
         leadership,
         index,
-        progress(addresses.of(members.voters()), followers, machine, index),
+        progress(addresses.withCurrentAddress(members.voters()), followers, machine, index),
         progress(members.listeners(), followers, machine, index),
-        own.of(division));
+        own.currentVoteAndLag(division));
   }
 
   private List<QuorumStatus.Progress> progress(
@@ -200,7 +201,7 @@ public final class ReplicationProgress {
     List<QuorumStatus.Progress> progress = new ArrayList<>();
     for (QuorumMember member : members) {
       Follower follower = followers.get(PeerNames.peerId(member));
-      if (PeerNames.same(member, self)) {
+      if (PeerNames.isSameMember(member, self)) {
         progress.add(new QuorumStatus.Progress(self, index, nowMs, nowMs));
       } else if (follower == null || follower.matchIndex() < 0) {
         progress.add(new QuorumStatus.Progress(member, -1, -1, -1));
@@ -208,7 +209,7 @@ public final class ReplicationProgress {
         progress.add(
             new QuorumStatus.Progress(
                 member,
-                machine.ownIndex(follower.matchIndex()),
+                machine.toQuorumIndex(follower.matchIndex()),
                 nowMs - follower.silentMs(),
                 caughtUpMs.getOrDefault(PeerNames.peerId(member), -1L)));
       }

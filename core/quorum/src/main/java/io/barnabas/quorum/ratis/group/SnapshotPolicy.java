@@ -2,7 +2,7 @@ package io.barnabas.quorum.ratis.group;
 
 /**
  * Decides when a snapshot is due, from the bytes applied since the last one. Only the thread that
- * applies entries may use it, except for {@link #responded}.
+ * applies entries may use it, except for {@link #onSnapshotRequestEnded}.
  */
 final class SnapshotPolicy {
   private final int afterBytes;
@@ -17,9 +17,9 @@ final class SnapshotPolicy {
 
   /**
    * Counts the bytes of an applied entry, and returns whether a snapshot should be requested now.
-   * If so, {@link #responded} must be called when that request has ended.
+   * If so, {@link #onSnapshotRequestEnded} must be called when that request has ended.
    */
-  boolean applied(int bytes) {
+  boolean addBytesAndCheckDue(int bytes) {
     unsavedBytes += bytes;
     if (asked || unsavedBytes < dueBytes) {
       return false;
@@ -32,7 +32,7 @@ final class SnapshotPolicy {
   }
 
   /** Resets the byte count, because a snapshot of all applied entries has been taken. */
-  void taken() {
+  void onSnapshotTaken() {
     unsavedBytes = 0;
     dueBytes = afterBytes;
   }
@@ -41,7 +41,7 @@ final class SnapshotPolicy {
    * Records that the requested snapshot has been taken or has failed, so that another may be
    * requested.
    */
-  void responded() {
+  void onSnapshotRequestEnded() {
     asked = false;
   }
 }

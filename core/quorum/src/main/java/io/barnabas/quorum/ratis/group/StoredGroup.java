@@ -58,8 +58,8 @@ public final class StoredGroup implements StoredEntries {
   private final Optional<Path> snapshot;
   private final List<LogSegmentPath> segments;
   private final SizeInBytes maxEntry;
-  private LogEnd end = LogEnd.NONE;
-  private Optional<CommittedEntry> committed = Optional.empty();
+  private LogEnd logEnd = LogEnd.NONE;
+  private Optional<CommittedEntry> lastCommittedEntry = Optional.empty();
   private List<QuorumMember> voters;
   private boolean hasMembers;
 
@@ -76,15 +76,15 @@ public final class StoredGroup implements StoredEntries {
    * The configuration entry from Ratis's file of members, {@code raft-meta.conf}, which has no
    * checksum.
    */
-  private LogEntryProto noted = LogEntryProto.getDefaultInstance();
+  private LogEntryProto membersFileEntry = LogEntryProto.getDefaultInstance();
 
-  private boolean isNoteWrong;
+  private boolean isMembersFileWrong;
 
   /**
    * The error for a gap or repetition in the log's segments that loses no entry, if one was found.
    * Ratis would reject such a log, or hang.
    */
-  private Optional<IOException> unfit = Optional.empty();
+  private Optional<IOException> segmentOrderError = Optional.empty();
 
   /**
    * The open log segment, if it ends before the snapshot does. Ratis would continue to append to it
@@ -111,7 +111,7 @@ public final class StoredGroup implements StoredEntries {
    */
   public static StoredGroup read(ClusterFile cluster, Path directory, RatisTuning tuning)
       throws IOException {
-    cluster.repair(directory);
+    cluster.restoreSnapshotDirectory(directory);
     Path group = cluster.raftDirectory(directory);
     List<LogSegmentPath> segments =
         list(group.resolve("current"))
@@ -122,7 +122,7 @@ public final class StoredGroup implements StoredEntries {
             .toList();
     StoredGroup stored =
         new StoredGroup(
-            SnapshotFiles.newestFirst(group.resolve("sm")),
+            SnapshotFiles.listNewestFirst(group.resolve("sm")),
             segments,
             SizeInBytes.valueOf(RatisSettings.entryBytes(tuning)),
             cluster.voters());
@@ -131,7 +131,7 @@ public final class StoredGroup implements StoredEntries {
       // newest.
       var _ = SnapshotFiles.read(stored.snapshot.get());
     }
-    stored.lookThrough(group.resolve("current").resolve(MEMBERS));
+    stored.scanLogAndMembers(group.resolve("current").resolve(MEMBERS));
     return stored;
   }
 
@@ -144,35 +144,35 @@ public final class StoredGroup implements StoredEntries {
     }
   }
 
-  private void lookThrough(Path configuration) throws IOException {
+  private void scanLogAndMembers(Path configuration) throws IOException {
     if (Files.exists(configuration)) {
       try (InputStream in = new BufferedInputStream(Files.newInputStream(configuration))) {
-        noted = LogEntryProto.parseFrom(in);
-        lookAt(noted);
+        membersFileEntry = LogEntryProto.parseFrom(in);
+        updateVotersFrom(membersFileEntry);
       } catch (InvalidProtocolBufferException
           | IllegalArgumentException
           | IndexOutOfBoundsException e) {
         throw corrupt(configuration, e);
       }
     }
-    snapshot.ifPresent(file -> end = LogEnd.of(SnapshotFiles.lastIn(file)));
-    committed = snapshot.map(SnapshotFiles::lastIn).map(CommittedEntry::of);
+    snapshot.ifPresent(file -> logEnd = LogEnd.of(SnapshotFiles.lastEntryOf(file)));
+    lastCommittedEntry = snapshot.map(SnapshotFiles::lastEntryOf).map(CommittedEntry::of);
     Deque<CommittedEntry> undecided = new ArrayDeque<>();
-    forEach(entry -> {
-      end = LogEnd.of(TermIndex.valueOf(entry));
+    forEachEntryAfterSnapshot(entry -> {
+      logEnd = LogEnd.of(TermIndex.valueOf(entry));
       if (entry.hasMetadataEntry()) {
         long commitIndex = entry.getMetadataEntry().getCommitIndex();
         while (!undecided.isEmpty() && undecided.getFirst().index() <= commitIndex) {
-          committed = Optional.of(undecided.removeFirst());
+          lastCommittedEntry = Optional.of(undecided.removeFirst());
         }
       } else {
         undecided.add(CommittedEntry.of(entry));
       }
-      lookAt(entry);
+      updateVotersFrom(entry);
     });
   }
 
-  private void lookAt(LogEntryProto entry) {
+  private void updateVotersFrom(LogEntryProto entry) {
     if (entry.hasConfigurationEntry()) {
       hasMembers = true;
       voters =
@@ -184,8 +184,8 @@ public final class StoredGroup implements StoredEntries {
    * Passes each log entry after the snapshot to the consumer, and records inconsistencies between
    * the files. Throws if an entry is missing, because the resulting state would be wrong.
    */
-  private void forEach(Consumer<LogEntryProto> reader) throws IOException {
-    Optional<TermIndex> snapshotEnd = snapshot.map(SnapshotFiles::lastIn);
+  private void forEachEntryAfterSnapshot(Consumer<LogEntryProto> reader) throws IOException {
+    Optional<TermIndex> snapshotEnd = snapshot.map(SnapshotFiles::lastEntryOf);
     long[] next = {snapshotEnd.map(TermIndex::getIndex).orElse(-1L) + 1};
     long[] last = {-1};
     for (LogSegmentPath segment : segments) {
@@ -193,19 +193,20 @@ public final class StoredGroup implements StoredEntries {
           segment,
           entry -> {
             if (entry.getIndex() > next[0]) {
-              throw new UncheckedIOException(broken(segment, next[0], entry.getIndex()));
+              throw new UncheckedIOException(gapOrOverlapError(segment, next[0], entry.getIndex()));
             }
             if (last[0] >= 0 && entry.getIndex() != last[0] + 1) {
-              unfit = Optional.of(broken(segment, last[0] + 1, entry.getIndex()));
+              segmentOrderError =
+                  Optional.of(gapOrOverlapError(segment, last[0] + 1, entry.getIndex()));
             }
             last[0] = entry.getIndex();
             logStartIndex = Math.min(logStartIndex, entry.getIndex());
             logMatchesSnapshot |= snapshotEnd.equals(Optional.of(TermIndex.valueOf(entry)));
-            isNoteWrong |=
-                noted.hasConfigurationEntry()
+            isMembersFileWrong |=
+                membersFileEntry.hasConfigurationEntry()
                     && entry.hasConfigurationEntry()
-                    && entry.getIndex() == noted.getIndex()
-                    && !voterIds(entry).equals(voterIds(noted));
+                    && entry.getIndex() == membersFileEntry.getIndex()
+                    && !voterIds(entry).equals(voterIds(membersFileEntry));
             if (entry.getIndex() == next[0]) {
               next[0]++;
               reader.accept(entry);
@@ -264,18 +265,19 @@ public final class StoredGroup implements StoredEntries {
   /**
    * Throws if the node must not take part in the quorum with these files although their entries are
    * readable: the vote or members file is lost or wrong, or the segments have a gap or overlap.
+   *
    * @param group the folder of these files
    */
-  public void check(Path group) throws IOException {
+  public void checkUsable(Path group) throws IOException {
     Path vote = group.resolve("current").resolve(VoteFile.NAME);
     String text = Files.exists(vote) ? Files.readString(vote, StandardCharsets.ISO_8859_1) : "";
-    VoteFile.check(vote, text, end.term());
+    VoteFile.check(vote, text, logEnd.term());
     if (lacksMembers()) {
       // The node would count majorities among the wrong voters.
       throw new IOException(group.resolve("current").resolve(MEMBERS) + " is missing or corrupt");
     }
-    if (unfit.isPresent()) {
-      throw unfit.get();
+    if (segmentOrderError.isPresent()) {
+      throw segmentOrderError.get();
     }
   }
 
@@ -285,14 +287,17 @@ public final class StoredGroup implements StoredEntries {
    */
   public boolean lacksMembers() {
     boolean hasEntries =
-        snapshot.filter(file -> SnapshotFiles.lastIn(file).getIndex() < end.index()).isPresent();
-    return isNoteWrong || (hasEntries && !hasMembers);
+        snapshot
+            .filter(file -> SnapshotFiles.lastEntryOf(file).getIndex() < logEnd.index())
+            .isPresent();
+    return isMembersFileWrong || (hasEntries && !hasMembers);
   }
 
   /**
    * Sets aside the segments that do not fit into the log, if the snapshot and the later segments
    * have all their entries. Restoring a copy over an earlier copy leaves such files behind, because
    * Ratis renames a segment when it closes it, and deletes old ones.
+   *
    * @param directory the quorum's directory
    * @return whether there were any; then the group must be read again
    */
@@ -318,10 +323,12 @@ public final class StoredGroup implements StoredEntries {
    * Returns none if any misfitting segment has an entry that no other file has.
    */
   private List<Path> staleSegments() throws IOException {
-    if (unfit.isEmpty() && segments.reversed().stream().skip(1).noneMatch(StoredGroup::isOpen)) {
+    if (segmentOrderError.isEmpty()
+        && segments.reversed().stream().skip(1).noneMatch(StoredGroup::isOpen)) {
       return List.of();
     }
-    long snapshotIndex = snapshot.map(file -> SnapshotFiles.lastIn(file).getIndex()).orElse(-1L);
+    long snapshotIndex =
+        snapshot.map(file -> SnapshotFiles.lastEntryOf(file).getIndex()).orElse(-1L);
     List<Path> stale = new ArrayList<>();
     Set<TermIndex> kept = new HashSet<>();
     long keptStartIndex = Long.MAX_VALUE;
@@ -344,18 +351,19 @@ public final class StoredGroup implements StoredEntries {
 
   /**
    * Sets the newest snapshot aside if it has no matching checksum file, and an intact older
-   * snapshot and the log have all its entries. Call this after {@link #check}, which rejects a log
-   * with a gap.
+   * snapshot and the log have all its entries. Call this after {@link #checkUsable}, which rejects
+   * a log with a gap.
+   *
    * @return whether it did; then the group must be read and checked again
    */
   public boolean setDoubtfulSnapshotAside() throws IOException {
-    if (snapshots.size() < 2 || SnapshotFiles.hasRightSum(snapshots.getFirst())) {
+    if (snapshots.size() < 2 || SnapshotFiles.hasMatchingMd5(snapshots.getFirst())) {
       return false;
     }
     boolean isNeedless =
-        logStartIndex <= SnapshotFiles.lastIn(snapshots.get(1)).getIndex() + 1
+        logStartIndex <= SnapshotFiles.lastEntryOf(snapshots.get(1)).getIndex() + 1
             && logMatchesSnapshot
-            && SnapshotFiles.hasRightSum(snapshots.get(1));
+            && SnapshotFiles.hasMatchingMd5(snapshots.get(1));
     if (isNeedless) {
       Path doubtful = snapshots.getFirst();
       Path aside = doubtful.resolveSibling(doubtful.getFileName() + ".doubtful");
@@ -382,7 +390,7 @@ public final class StoredGroup implements StoredEntries {
     }
   }
 
-  private IOException broken(LogSegmentPath segment, long expected, long found) {
+  private IOException gapOrOverlapError(LogSegmentPath segment, long expected, long found) {
     int place = segments.indexOf(segment);
     return new IOException(
         "Entry %s is %s %s%s"
@@ -394,13 +402,13 @@ public final class StoredGroup implements StoredEntries {
   }
 
   /** Returns the term and index of the last Raft entry in the stored log or snapshot. */
-  public LogEnd end() {
-    return end;
+  public LogEnd logEnd() {
+    return logEnd;
   }
 
   /** The last entry that these files show to be committed. */
-  public Optional<CommittedEntry> committed() {
-    return committed;
+  public Optional<CommittedEntry> lastCommittedEntry() {
+    return lastCommittedEntry;
   }
 
   /** Returns the voters according to the last configuration entry in the stored files. */
@@ -416,7 +424,7 @@ public final class StoredGroup implements StoredEntries {
       index[0] = content.index();
       listener.loadSnapshot(content.index(), content.state());
     }
-    forEach(entry -> {
+    forEachEntryAfterSnapshot(entry -> {
       if (entry.hasStateMachineLogEntry()) {
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         if (QuorumStateMachine.expectedIndex(data) == index[0]) {

@@ -49,7 +49,7 @@ public final class ControllerDiscovery {
    * Returns the controllers in the settings whose node ids are known, sorted by id. This node is
    * included if it is a controller, because its own bootstrap servers need not name it.
    */
-  public List<Voter> named() {
+  public List<Voter> configuredControllers() {
     Map<Integer, Voter> byId = new TreeMap<>();
     for (Voter voter : options.voters()) {
       int nodeId = identified.getOrDefault(voter, voter.nodeId());
@@ -67,14 +67,14 @@ public final class ControllerDiscovery {
    * Returns the controllers in the settings whose node ids are known, as members with a placeholder
    * directory id of zero.
    */
-  public List<QuorumMember> namedMembers() {
-    return named().stream()
+  public List<QuorumMember> configuredControllersAsMembers() {
+    return configuredControllers().stream()
         .map(voter -> new QuorumMember(voter.nodeId(), new UUID(0, 0), voter.host(), voter.port()))
         .toList();
   }
 
   /** The bootstrap servers at which no node has responded yet. */
-  public List<Voter> unidentified() {
+  public List<Voter> unidentifiedBootstrapServers() {
     return bootstrapServers().filter(server -> !identified.containsKey(server)).toList();
   }
 
@@ -116,8 +116,9 @@ public final class ControllerDiscovery {
    * Sends the query to the given voters and to the bootstrap servers, except this node. Returns the
    * responses that arrive within a second.
    */
-  public CompletableFuture<Map<Voter, Response>> greet(MembershipQuery query, List<Voter> voters) {
-    return greet(query, voters, TIMEOUT_MS);
+  public CompletableFuture<Map<Voter, Response>> queryControllers(
+      MembershipQuery query, List<Voter> voters) {
+    return queryControllers(query, voters, TIMEOUT_MS);
   }
 
   /**
@@ -125,12 +126,12 @@ public final class ControllerDiscovery {
    * decision that one of them could show to be wrong. This is slow only if a machine is off or
    * unreachable; an address without a running node refuses the connection at once.
    */
-  public CompletableFuture<Map<Voter, Response>> greetPatiently(
+  public CompletableFuture<Map<Voter, Response>> queryControllersWithLongTimeout(
       MembershipQuery query, List<Voter> voters) {
-    return greet(query, voters, PATIENCE_MS);
+    return queryControllers(query, voters, PATIENCE_MS);
   }
 
-  private CompletableFuture<Map<Voter, Response>> greet(
+  private CompletableFuture<Map<Voter, Response>> queryControllers(
       MembershipQuery query, List<Voter> voters, long timeoutMs) {
     Map<Voter, CompletableFuture<Optional<Response>>> asked = new LinkedHashMap<>();
     Stream.concat(voters.stream().filter(each -> !isBootstrapServer(each)), bootstrapServers())
@@ -138,30 +139,31 @@ public final class ControllerDiscovery {
         .forEach(voter ->
             asked.put(
                 voter,
-                rpc.ask(voter.host(), voter.port(), query, timeoutMs)
+                rpc.sendRequest(voter.host(), voter.port(), query, timeoutMs)
                     .handle((response, _) -> Optional.ofNullable(response))));
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
-        .thenApply(_ -> present(asked));
+        .thenApply(_ -> collectResponses(asked));
   }
 
   private boolean isBootstrapServer(Voter voter) {
     return options.voters().contains(Voter.bootstrapServer(voter.host(), voter.port()));
   }
 
-  private Map<Voter, Response> present(Map<Voter, CompletableFuture<Optional<Response>>> asked) {
+  private Map<Voter, Response> collectResponses(
+      Map<Voter, CompletableFuture<Optional<Response>>> asked) {
     Map<Voter, Response> responses = new TreeMap<>(Comparator.comparingInt(Voter::nodeId));
-    asked.forEach(
-        (voter, done) -> done.join().ifPresent(response -> take(voter, response, responses)));
+    asked.forEach((voter, done) ->
+        done.join().ifPresent(response -> recordResponse(voter, response, responses)));
     return responses;
   }
 
-  private void take(Voter asked, Response response, Map<Voter, Response> responses) {
+  private void recordResponse(Voter asked, Response response, Map<Voter, Response> responses) {
     int nodeId = response.self().nodeId();
     boolean isSelf = nodeId == options.nodeId();
     if (asked.isBootstrapServer()) {
       // Another node with this node's id must not be mistaken for this node, or both could
       // bootstrap.
-      if (isSelf && !PeerNames.same(response.self(), options.self())) {
+      if (isSelf && !PeerNames.isSameMember(response.self(), options.self())) {
         return;
       }
       identified.put(asked, nodeId);
@@ -169,7 +171,7 @@ public final class ControllerDiscovery {
       return;
     }
     if (!isSelf) {
-      rpc.addresses().heard(response);
+      rpc.addresses().recordAddressesFromResponse(response);
       responses.put(new Voter(nodeId, asked.host(), asked.port()), response);
     }
   }

@@ -62,12 +62,13 @@ public sealed interface MembershipMessage {
 
   /**
    * A request from one node to another about its cluster or the quorum's members.
+   *
    * @param clusterId the requesting node's cluster, if it has one
    * @param member the member that the request is about
    * @param vote whether the member asks to become a voter
    * @param generation the generation that the requesting node belongs to, if it has a cluster
    * @param invited whether the member was invited to become a voter when the cluster was
-   * bootstrapped
+   *     bootstrapped
    */
   record MembershipQuery(
       Kind kind,
@@ -101,7 +102,7 @@ public sealed interface MembershipMessage {
     /**
      * Returns a copy of this request that claims to come from the given generation of the cluster.
      */
-    public MembershipQuery as(Generation other) {
+    public MembershipQuery withGeneration(Generation other) {
       return new MembershipQuery(kind, clusterId, member, vote, Optional.of(other), invited, claim);
     }
 
@@ -117,7 +118,7 @@ public sealed interface MembershipMessage {
      * Returns a copy of this request that also asks the leader to compare the given committed entry
      * with its log.
      */
-    public MembershipQuery with(Claim own) {
+    public MembershipQuery withClaim(Claim own) {
       return new MembershipQuery(
           kind, clusterId, member, vote, generation, invited, Optional.of(own));
     }
@@ -125,10 +126,11 @@ public sealed interface MembershipMessage {
 
   /**
    * A node's response to any membership request, which describes its own state.
+   *
    * @param clusterId empty if the node belongs to no cluster yet
    * @param logEnd the end of its Raft log
    * @param refusal why it did not execute the request, or why it objects to bootstrapping a new
-   * cluster; otherwise empty
+   *     cluster; otherwise empty
    * @param standing its generation and status in its cluster, if it has one
    */
   record Response(
@@ -151,7 +153,7 @@ public sealed interface MembershipMessage {
      * Returns a copy of this response with the result of comparing the requester's committed entry
      * with the leader's log.
      */
-    public Response with(Comparison result) {
+    public Response withComparison(Comparison result) {
       return new Response(
           clusterId, self, leads, logEnd, voters, listeners, refusal, standing, result);
     }
@@ -170,7 +172,7 @@ public sealed interface MembershipMessage {
     }
 
     /** Returns whether the responding node belongs to the given generation of its cluster. */
-    public boolean isOf(Generation generation) {
+    public boolean belongsToGeneration(Generation generation) {
       return standing.filter(its -> its.generation().equals(generation)).isPresent();
     }
   }
@@ -221,7 +223,7 @@ public sealed interface MembershipMessage {
     return bytes.toByteArray();
   }
 
-  static MembershipQuery query(byte[] bytes) throws IOException {
+  static MembershipQuery decodeQuery(byte[] bytes) throws IOException {
     DataInputStream in = open(bytes);
     String kind = in.readUTF();
     try {
@@ -245,7 +247,7 @@ public sealed interface MembershipMessage {
     }
   }
 
-  static Response response(byte[] bytes) throws IOException {
+  static Response decodeResponse(byte[] bytes) throws IOException {
     DataInputStream in = open(bytes);
     Optional<UUID> clusterId = readId(in);
     return new Response(
@@ -288,7 +290,7 @@ public sealed interface MembershipMessage {
   private static Optional<MembershipStatus> readStanding(
       DataInputStream in, Optional<UUID> clusterId) throws IOException {
     if (in.available() == 0) {
-      return clusterId.map(MembershipStatus::usual);
+      return clusterId.map(MembershipStatus::assumedForOldRelease);
     }
     if (!in.readBoolean()) {
       return Optional.empty();

@@ -114,6 +114,7 @@ public final class MembershipRpc implements Closeable {
 
   /**
    * A node's handlers for incoming membership requests.
+   *
    * @param requests executes a request and returns the response; may block
    * @param readIndexes gives the index up to which a reader must have applied entries
    */
@@ -134,8 +135,9 @@ public final class MembershipRpc implements Closeable {
   /**
    * Returns the gRPC server setup that serves membership requests and Raft's server-to-server
    * protocol, and rejects all other services.
+   *
    * @param gate admits Raft's requests only while the group runs, because Ratis would otherwise
-   * throw on them
+   *     throw on them
    */
   public static GrpcServices.Customizer service(
       Recipient self, Responses responses, RaftRequestAdmission gate) {
@@ -180,7 +182,7 @@ public final class MembershipRpc implements Closeable {
       Function<MembershipQuery, Response> responses) {
     byte[] response;
     try {
-      response = MembershipMessage.encode(responses.apply(MembershipMessage.query(request)));
+      response = MembershipMessage.encode(responses.apply(MembershipMessage.decodeQuery(request)));
     } catch (IOException | RuntimeException e) {
       observer.onError(Status.INVALID_ARGUMENT.withDescription(e.toString()).asRuntimeException());
       return;
@@ -195,7 +197,7 @@ public final class MembershipRpc implements Closeable {
       Function<MembershipQuery, CompletableFuture<Long>> readIndexes) {
     CompletableFuture<Long> found;
     try {
-      found = readIndexes.apply(MembershipMessage.query(request));
+      found = readIndexes.apply(MembershipMessage.decodeQuery(request));
     } catch (IOException | RuntimeException e) {
       found = CompletableFuture.failedFuture(e);
     }
@@ -238,9 +240,9 @@ public final class MembershipRpc implements Closeable {
    * Sends a membership request to the node at the given address. The future fails with an {@link
    * IOException} if the node does not respond in time.
    */
-  public CompletableFuture<Response> ask(
+  public CompletableFuture<Response> sendRequest(
       String host, int port, MembershipQuery query, long timeoutMs) {
-    return ask(ASK, host, port, query, timeoutMs, MembershipMessage::response);
+    return sendRequest(ASK, host, port, query, timeoutMs, MembershipMessage::decodeResponse);
   }
 
   /**
@@ -251,14 +253,15 @@ public final class MembershipRpc implements Closeable {
    */
   public CompletableFuture<Long> readIndex(
       String host, int port, MembershipQuery query, long timeoutMs) {
-    return ask(READ_INDEX, host, port, query, timeoutMs, bytes -> ByteBuffer.wrap(bytes).getLong());
+    return sendRequest(
+        READ_INDEX, host, port, query, timeoutMs, bytes -> ByteBuffer.wrap(bytes).getLong());
   }
 
   private interface Decoder<A> {
     A decode(byte[] response) throws IOException;
   }
 
-  private <A> CompletableFuture<A> ask(
+  private <A> CompletableFuture<A> sendRequest(
       MethodDescriptor<byte[], byte[]> method,
       String host,
       int port,
@@ -290,7 +293,7 @@ public final class MembershipRpc implements Closeable {
   }
 
   /** Whether a request failed because there was no response in time. */
-  public static boolean isLate(Throwable failure) {
+  public static boolean isTimeout(Throwable failure) {
     return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
   }
 
@@ -316,6 +319,7 @@ public final class MembershipRpc implements Closeable {
   public interface WatchEnd {
     /**
      * Called when the other node has ended the watch call, or the call has failed.
+     *
      * @param wasOpen whether the other node had confirmed the call before
      */
     void ended(boolean wasOpen);
@@ -420,10 +424,10 @@ public final class MembershipRpc implements Closeable {
             .proxyDetector(address -> null)
             .disableRetry()
             .maxInboundMessageSize(MAX_MESSAGE_BYTES);
-    RatisSettings.connectingTls(options)
+    RatisSettings.outgoingTlsConfig(options)
         .ifPresentOrElse(
             tls ->
-                builder.useTransportSecurity().sslContext(CheckedTransport.connectingContext(tls)),
+                builder.useTransportSecurity().sslContext(CheckedTransport.clientSslContext(tls)),
             () -> builder.negotiationType(NegotiationType.PLAINTEXT));
     return builder.build();
   }

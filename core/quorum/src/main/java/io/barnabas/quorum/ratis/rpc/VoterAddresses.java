@@ -39,20 +39,20 @@ public final class VoterAddresses {
    * Returns the given voter with its current address, which may differ from the one in the Raft
    * log.
    */
-  public QuorumMember of(QuorumMember logged) {
+  public QuorumMember withCurrentAddress(QuorumMember logged) {
     QuorumMember now = confirmed.get(logged.nodeId());
-    return now != null && PeerNames.same(now, logged) ? now : logged;
+    return now != null && PeerNames.isSameMember(now, logged) ? now : logged;
   }
 
-  public List<QuorumMember> of(List<QuorumMember> logged) {
-    return logged.stream().map(this::of).toList();
+  public List<QuorumMember> withCurrentAddress(List<QuorumMember> logged) {
+    return logged.stream().map(this::withCurrentAddress).toList();
   }
 
   /**
    * Records the address that a voter gives as its own in a request, as a candidate for its new
    * address.
    */
-  public void heardFrom(QuorumMember sender, List<QuorumMember> voters) {
+  public void recordAddressFromRequest(QuorumMember sender, List<QuorumMember> voters) {
     if (PeerNames.isIn(voters, sender) || confirmed.containsKey(sender.nodeId())) {
       reported.put(sender.nodeId(), sender);
     }
@@ -62,7 +62,7 @@ public final class VoterAddresses {
    * Records the addresses of the sender and of other voters from a controller's response. The
    * sender's address is trusted at once if the settings name it.
    */
-  void heard(Response response) {
+  void recordAddressesFromResponse(Response response) {
     QuorumMember sender = response.self();
     boolean asInSettings =
         options.voters().stream()
@@ -83,16 +83,17 @@ public final class VoterAddresses {
    * Switches each voter that has reported a new address to that address, if it no longer responds
    * at its current one. A copy of a running voter's disk must not replace the original, because the
    * two could vote differently.
+   *
    * @param greet sends a greeting to a member's address
    */
-  public void check(
+  public void confirmMovedVoters(
       List<QuorumMember> logged, Function<QuorumMember, CompletableFuture<Response>> greet) {
-    for (QuorumMember present : of(logged)) {
+    for (QuorumMember present : withCurrentAddress(logged)) {
       int nodeId = present.nodeId();
       QuorumMember next = reported.get(nodeId);
       if (nodeId != options.nodeId()
           && next != null
-          && PeerNames.same(next, present)
+          && PeerNames.isSameMember(next, present)
           && !next.equals(present)
           && checking.add(nodeId)) {
         var _ =

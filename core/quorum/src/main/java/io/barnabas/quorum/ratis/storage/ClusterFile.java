@@ -25,17 +25,18 @@ import java.util.zip.CRC32C;
  * to. It is written before Ratis starts, because Ratis keeps a group's initial members only in
  * memory until the group has a leader. Each switch to a later generation is one atomic replacement
  * of this file, so a crash leaves either generation intact.
+ *
  * @param self the member that owns the directory
  * @param voters the voters that the group started with, or had when this node joined
  * @param begun whether Ratis has created its own directory
  * @param generation the generation that the directory belongs to
  * @param place the number of the subfolder with Ratis's directory, which rises whenever the node
- * starts over with new files; 0 means no subfolder
+ *     starts over with new files; 0 means no subfolder
  * @param invited the nodes that become voters as soon as they have joined, perhaps including this
- * one
+ *     one
  * @param restored whether the other voters may have newer files, because these are a copy from a
- * backup or were re-bootstrapped while the other voters kept running. Starting or joining a later
- * generation clears it
+ *     backup or were re-bootstrapped while the other voters kept running. Starting or joining a
+ *     later generation clears it
  */
 public record ClusterFile(
     UUID clusterId,
@@ -95,12 +96,12 @@ public record ClusterFile(
       UUID clusterId = UUID.fromString(value(properties, CLUSTER_ID, file));
       List<QuorumMember> voters = new ArrayList<>();
       for (String voter : value(properties, VOTERS, file).split(",", -1)) {
-        voters.add(member(voter));
+        voters.add(parseMember(voter));
       }
       return Optional.of(
           new ClusterFile(
               clusterId,
-              member(value(properties, SELF, file)),
+              parseMember(value(properties, SELF, file)),
               voters,
               Boolean.parseBoolean(value(properties, BEGUN, file)),
               new Generation(
@@ -167,7 +168,7 @@ public record ClusterFile(
   }
 
   /** Returns a copy in which the given node is also invited to become a voter. */
-  public ClusterFile inviting(int node) {
+  public ClusterFile withInvited(int node) {
     return new ClusterFile(
         clusterId,
         self,
@@ -183,7 +184,7 @@ public record ClusterFile(
    * Returns the cluster file with which this node joins the given generation as a new member, with
    * a new and empty folder for Ratis.
    */
-  public ClusterFile joining(
+  public ClusterFile forJoiningGeneration(
       Generation joined, List<QuorumMember> itsVoters, List<Integer> itsInvited) {
     return new ClusterFile(clusterId, self, itsVoters, false, joined, place + 1, itsInvited, false);
   }
@@ -192,7 +193,8 @@ public record ClusterFile(
    * Returns the cluster file with which this node re-bootstraps the cluster as the only voter of a
    * later generation, perhaps at a new address.
    */
-  public ClusterFile bootstrapping(Generation later, QuorumMember voter, List<Integer> itsInvited) {
+  public ClusterFile forRebootstrap(
+      Generation later, QuorumMember voter, List<Integer> itsInvited) {
     return new ClusterFile(
         clusterId, voter, List.of(voter), true, later, place + 1, itsInvited, false);
   }
@@ -233,7 +235,7 @@ public record ClusterFile(
    * Returns the folder within the metadata directory in which Ratis keeps the directory of its Raft
    * group.
    */
-  public Path storage(Path directory) {
+  public Path storageDirectory(Path directory) {
     return place == 0 ? directory : directory.resolve(folder(place));
   }
 
@@ -241,8 +243,8 @@ public record ClusterFile(
    * Returns the folder in which Ratis keeps the directory of its Raft group, and creates it if it
    * does not exist.
    */
-  public Path makeStorage(Path directory) throws IOException {
-    return Files.createDirectories(storage(directory));
+  public Path createStorageDirectory(Path directory) throws IOException {
+    return Files.createDirectories(storageDirectory(directory));
   }
 
   private static String folder(int place) {
@@ -250,11 +252,11 @@ public record ClusterFile(
   }
 
   public Path raftDirectory(Path directory) {
-    return storage(directory).resolve(generation.group().toString());
+    return storageDirectory(directory).resolve(generation.group().toString());
   }
 
   /** Returns whether Ratis's folder with the log and the vote exists for this generation. */
-  public boolean hasState(Path directory) {
+  public boolean hasRaftFiles(Path directory) {
     return Files.isDirectory(raftDirectory(directory).resolve("current"));
   }
 
@@ -262,20 +264,20 @@ public record ClusterFile(
    * Moves the Raft files that this node no longer uses, such as those of earlier generations, to
    * the set-aside folder. An old release without generations would otherwise start from them.
    */
-  public void setEarlierAside(Path directory) throws IOException {
+  public void setEarlierGenerationsAside(Path directory) throws IOException {
     if (place == 0) {
       return;
     }
     List<Path> earlier;
     try (Stream<Path> all = Files.list(directory)) {
-      earlier = all.filter(this::isEarlier).toList();
+      earlier = all.filter(this::isOfEarlierGeneration).toList();
     }
     for (Path each : earlier) {
       setAside(each, directory);
     }
   }
 
-  private boolean isEarlier(Path path) {
+  private boolean isOfEarlierGeneration(Path path) {
     String name = String.valueOf(path.getFileName());
     return (name.startsWith("place-") && !name.equals(folder(place)))
         || name.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
@@ -305,7 +307,7 @@ public record ClusterFile(
    * Restores Ratis's snapshot directory if a crash interrupted its replacement. Ratis replaces it
    * with two renames, and between them the directory does not exist.
    */
-  public void repair(Path directory) throws IOException {
+  public void restoreSnapshotDirectory(Path directory) throws IOException {
     Path raft = raftDirectory(directory);
     Path states = raft.resolve("sm");
     if (!Files.isDirectory(raft) || Files.exists(states)) {
@@ -328,7 +330,7 @@ public record ClusterFile(
    * a killed process may have left some that are not on disk yet.
    */
   public void fsyncOpenSegment(Path directory) throws IOException {
-    if (!hasState(directory)) {
+    if (!hasRaftFiles(directory)) {
       return;
     }
     Path log = raftDirectory(directory).resolve("current");
@@ -369,7 +371,7 @@ public record ClusterFile(
     return member.nodeId() + "/" + member.directoryId() + "/" + member.host() + ":" + member.port();
   }
 
-  private static QuorumMember member(String text) {
+  private static QuorumMember parseMember(String text) {
     int colon = text.lastIndexOf(':');
     String[] parts = text.substring(0, colon).split("/", 3);
     return new QuorumMember(

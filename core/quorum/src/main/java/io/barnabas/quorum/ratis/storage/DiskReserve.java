@@ -78,7 +78,7 @@ public final class DiskReserve {
     if (disk.exists(file)) {
       QuorumLogger.LOG.warn(
           "The disk of {} is full: the quorum releases its reserved space", directory);
-    } else if (!write(bytes() / PART_TO_CONTINUE)) {
+    } else if (!tryWriteReserveFile(reserveSizeBytes() / PART_TO_CONTINUE)) {
       return false;
     }
     disk.delete(file);
@@ -107,10 +107,11 @@ public final class DiskReserve {
 
   private void reserve() {
     try {
-      long bytes = bytes();
+      long bytes = reserveSizeBytes();
       isReserved =
           (disk.exists(file) && disk.size(file) >= bytes)
-              || (disk.usableBytes(directory) >= AMPLE_FACTOR * bytes && write(bytes));
+              || (disk.usableBytes(directory) >= AMPLE_FACTOR * bytes
+                  && tryWriteReserveFile(bytes));
     } catch (IOException e) {
       QuorumLogger.LOG.warn("No disk space could be reserved in {}: {}", directory, e.toString());
     } finally {
@@ -118,7 +119,7 @@ public final class DiskReserve {
     }
   }
 
-  private long bytes() throws IOException {
+  private long reserveSizeBytes() throws IOException {
     return Math.min(MAX_BYTES, disk.totalBytes(directory) / PART_OF_DISK);
   }
 
@@ -126,7 +127,7 @@ public final class DiskReserve {
    * Extends the reserve file to the given size with incompressible data, and fsyncs it. Returns
    * false, and deletes the file, if the disk is too full.
    */
-  private boolean write(long bytes) throws IOException {
+  private boolean tryWriteReserveFile(long bytes) throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     long noise = 1;
     try (DiskFile out = disk.openForAppend(file)) {

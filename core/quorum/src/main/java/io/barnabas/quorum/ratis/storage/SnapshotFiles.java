@@ -57,13 +57,13 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   @Override
   public void init(RaftStorage storage) throws IOException {
     raftStorage = storage;
-    removeWrongSums(storage.getStorageDir().getStateMachineDir().toPath());
+    deleteMismatchedMd5Files(storage.getStorageDir().getStateMachineDir().toPath());
     super.init(storage);
     // Ratis (3.3.0) prefers an older snapshot that has an MD5 file, even if the entries after it
     // are purged. So select the newest explicitly.
-    newestFirst(storage.getStorageDir().getStateMachineDir().toPath()).stream()
+    listNewestFirst(storage.getStorageDir().getStateMachineDir().toPath()).stream()
         .findFirst()
-        .map(file -> new SingleFileSnapshotInfo(new FileInfo(file, null), lastIn(file)))
+        .map(file -> new SingleFileSnapshotInfo(new FileInfo(file, null), lastEntryOf(file)))
         .ifPresent(this::updateLatestSnapshot);
   }
 
@@ -71,14 +71,14 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
    * Lists the snapshot files in a directory, the newest first, whether or not they have an MD5
    * file.
    */
-  public static List<Path> newestFirst(Path directory) throws IOException {
+  public static List<Path> listNewestFirst(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> SNAPSHOT_REGEX.matcher(String.valueOf(file.getFileName())).matches())
-          .sorted(Comparator.comparing(SnapshotFiles::lastIn).reversed())
+          .sorted(Comparator.comparing(SnapshotFiles::lastEntryOf).reversed())
           .toList();
     }
   }
@@ -87,13 +87,13 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
    * Returns whether the snapshot has an MD5 file that matches it. If not, that file was never
    * written, or one of the two is corrupt.
    */
-  public static boolean hasRightSum(Path snapshot) throws IOException {
+  public static boolean hasMatchingMd5(Path snapshot) throws IOException {
     Path sum = MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath();
-    return Files.exists(sum) && isRight(sum);
+    return Files.exists(sum) && matchesItsSnapshot(sum);
   }
 
   /** Returns the Raft term and index of a snapshot's last entry, parsed from its file name. */
-  public static TermIndex lastIn(Path snapshot) {
+  public static TermIndex lastEntryOf(Path snapshot) {
     return getTermIndexFromSnapshotFile(snapshot.toFile());
   }
 
@@ -102,11 +102,11 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
    * disk. With an unreadable MD5 file Ratis finds no snapshot at all, and with a wrong one no
    * member accepts the snapshot. Ratis can send a snapshot that has none.
    */
-  private static void removeWrongSums(Path directory) throws IOException {
+  private static void deleteMismatchedMd5Files(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> sums = Files.newDirectoryStream(directory, "*.md5")) {
         for (Path sum : sums) {
-          if (!isRight(sum)) {
+          if (!matchesItsSnapshot(sum)) {
             Files.delete(sum);
           }
         }
@@ -114,7 +114,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     }
   }
 
-  private static boolean isRight(Path sum) throws IOException {
+  private static boolean matchesItsSnapshot(Path sum) throws IOException {
     String name = String.valueOf(sum.getFileName()).replace(".md5", "");
     Path snapshot = sum.resolveSibling(name);
     return Files.exists(snapshot)
@@ -127,17 +127,17 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
    * one. A snapshot lets the log drop the entry, and Ratis merely logs a failure to write that
    * file. The node would then restart with the cluster's initial voters.
    */
-  public void keepMembers(LogEntryProto configuration) throws IOException {
+  public void persistMembersFile(LogEntryProto configuration) throws IOException {
     Path file = storage().getStorageDir().getCurrentDir().toPath().resolve("raft-meta.conf");
     byte[] stored = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-    if (isAtLeast(stored, configuration.getIndex())) {
+    if (hasConfigurationAtOrAfter(stored, configuration.getIndex())) {
       fsyncDirectory(file.resolveSibling(""));
     } else {
       replace(file, configuration.toByteArray());
     }
   }
 
-  private static boolean isAtLeast(byte[] stored, long index) {
+  private static boolean hasConfigurationAtOrAfter(byte[] stored, long index) {
     try {
       LogEntryProto entry = LogEntryProto.parseFrom(stored);
       return entry.hasConfigurationEntry() && entry.getIndex() >= index;

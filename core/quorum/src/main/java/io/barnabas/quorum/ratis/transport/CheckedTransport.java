@@ -32,7 +32,7 @@ public final class CheckedTransport implements RpcType {
    * Stores the leadership check in a Ratis server's parameters, so that its transport passes the
    * followers' responses to that check.
    */
-  public static void tell(Parameters parameters, LeadershipCheck check) {
+  public static void setLeadershipCheck(Parameters parameters, LeadershipCheck check) {
     parameters.put(CHECK, check, LeadershipCheck.class);
   }
 
@@ -70,7 +70,7 @@ public final class CheckedTransport implements RpcType {
           .setServer(server)
           .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
           .setServerSslContextForServer(GrpcUtil.buildSslContextForServer(tls))
-          .setServerSslContextForClient(connectingContext(tls))
+          .setServerSslContextForClient(clientSslContext(tls))
           .build();
     }
 
@@ -82,7 +82,7 @@ public final class CheckedTransport implements RpcType {
               division,
               new CheckedLeader(leader, check, new LostResponse(division.getRaftLog())),
               follower);
-      check.sendsThrough(sender);
+      check.registerSender(sender);
       return sender;
     }
   }
@@ -96,8 +96,8 @@ public final class CheckedTransport implements RpcType {
     @Override
     public void onAppendEntriesReply(LogAppender sender, AppendEntriesReplyProto response) {
       leader.onAppendEntriesReply(sender, response);
-      check.responded(sender, response);
-      lost.responded(sender, response);
+      check.onFollowerResponse(sender, response);
+      lost.onFollowerResponse(sender, response);
     }
 
     @Override
@@ -108,7 +108,8 @@ public final class CheckedTransport implements RpcType {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequestProto(
         FollowerInfo follower, List<LogEntryProto> entries, TermIndex previous, long callId) {
-      return leader.newAppendEntriesRequestProto(follower, lost.toSend(entries), previous, callId);
+      return leader.newAppendEntriesRequestProto(
+          follower, lost.entriesToSend(entries), previous, callId);
     }
 
     /**
@@ -147,7 +148,7 @@ public final class CheckedTransport implements RpcType {
    * handshake with a ticket checks no certificate. The JDK has no switch for that. It drops all
    * tickets if sessions may last longer than the seven days that TLS 1.3 allows.
    */
-  public static SslContext connectingContext(GrpcTlsConfig tls) {
+  public static SslContext clientSslContext(GrpcTlsConfig tls) {
     SslContext context = GrpcUtil.buildSslContextForClient(tls);
     context.sessionContext().setSessionTimeout((int) TimeUnit.DAYS.toSeconds(8));
     return context;

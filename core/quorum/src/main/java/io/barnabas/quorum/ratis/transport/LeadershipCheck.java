@@ -79,7 +79,7 @@ public final class LeadershipCheck {
    * Registers the sender through which Ratis now replicates to a follower, replacing any previous
    * sender for it.
    */
-  synchronized void sendsThrough(LogAppender sender) {
+  synchronized void registerSender(LogAppender sender) {
     // Drop stopped senders, because each keeps its former server and that server's in-memory log
     // alive.
     senders.values().removeIf(former -> !former.isRunning());
@@ -89,11 +89,12 @@ public final class LeadershipCheck {
 
   /**
    * Sends heartbeats to all voters to confirm that this node still leads.
+   *
    * @param division the Raft group in which this node is the leader, according to its own state
    * @return completes once a majority has responded; fails with an {@link IOException} if that
-   * takes more than two seconds
+   *     takes more than two seconds
    */
-  public CompletableFuture<Void> ask(RaftServer.Division division) {
+  public CompletableFuture<Void> confirmLeadership(RaftServer.Division division) {
     MembershipQuery query = new MembershipQuery(division);
     synchronized (this) {
       if (open.size() >= MAX_OPEN) {
@@ -108,12 +109,14 @@ public final class LeadershipCheck {
       open.add(query);
     }
     completeConfirmed();
-    Clock.Timer timer = clock.schedule(TIMEOUT_NANOS, () -> giveUp(query));
+    Clock.Timer timer = clock.schedule(TIMEOUT_NANOS, () -> failAfterTimeout(query));
     return query.confirmed.whenComplete((none, failure) -> timer.cancel());
   }
 
-  @SuppressWarnings("ReferenceEquality") // Senders are compared by identity, because a former sender to the same follower does not count.
-  void responded(LogAppender sender, AppendEntriesReplyProto response) {
+  @SuppressWarnings(
+      "ReferenceEquality") // Senders are compared by identity, because a former sender to the same
+                           // follower does not count.
+  void onFollowerResponse(LogAppender sender, AppendEntriesReplyProto response) {
     synchronized (this) {
       RaftPeerId follower = sender.getFollowerId();
       if (open.isEmpty()
@@ -148,7 +151,7 @@ public final class LeadershipCheck {
     confirmed.forEach(query -> query.confirmed.complete(null));
   }
 
-  private void giveUp(MembershipQuery query) {
+  private void failAfterTimeout(MembershipQuery query) {
     synchronized (this) {
       open.remove(query);
     }

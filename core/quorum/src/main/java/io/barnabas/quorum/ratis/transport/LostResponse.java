@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * connection, Ratis (3.3.0) treats the entry as sent, and a response to a heartbeat confirms no
  * entry. If the majority needs that follower, the entry is not committed until the next entry is
  * sent. If it is the first entry of a term, no next entry can be proposed.
+ *
  * <p>The follower confirms the repeated entry only after its first copy is fsynced: see {@link
  * UnflushedEntries}.
  */
@@ -39,7 +40,7 @@ final class LostResponse {
    * Records whether the follower's response shows it to be idle: it acknowledges a heartbeat while
    * no request with entries is outstanding. Any thread may call this.
    */
-  void responded(LogAppender sender, AppendEntriesReplyProto response) {
+  void onFollowerResponse(LogAppender sender, AppendEntriesReplyProto response) {
     LogAppenderBase base = (LogAppenderBase) sender;
     boolean follows = response.getIsHearbeat() && response.getServerReply().getSuccess();
     idle.set(follows && !base.hasPendingDataRequests() ? base : null);
@@ -67,7 +68,7 @@ final class LostResponse {
    * follower of the first release would confirm later entries without writing them. Only the
    * sender's thread calls this.
    */
-  List<LogEntryProto> toSend(List<LogEntryProto> due) {
+  List<LogEntryProto> entriesToSend(List<LogEntryProto> due) {
     return due.size() > 1 && due.getFirst().getIndex() == repeatedIndex ? due.subList(0, 1) : due;
   }
 }

@@ -30,7 +30,7 @@ public final class OfferedEntries {
     lastNanos = clock.nanoTime();
   }
 
-  synchronized void offer() {
+  synchronized void recordEntriesReceived() {
     long nowNanos = clock.nanoTime();
     if (!offered || nowNanos - lastNanos > PAUSE_NANOS) {
       offered = true;
@@ -50,9 +50,10 @@ public final class OfferedEntries {
   /**
    * Returns for how long entries have kept arriving from the leader without any being flushed, or 0
    * if none are waiting. The supervisor calls this in each round.
+   *
    * @param flushed the index of the last entry that is on the disk
    */
-  public synchronized long refusedNanos(long flushed) {
+  public synchronized long unflushedArrivalNanos(long flushed) {
     if (flushed != flushedIndex) {
       flushedIndex = flushed;
       offered = false;

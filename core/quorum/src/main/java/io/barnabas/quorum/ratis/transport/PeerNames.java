@@ -57,10 +57,10 @@ public final class PeerNames {
   }
 
   public static boolean isIn(Collection<QuorumMember> members, QuorumMember member) {
-    return members.stream().anyMatch(each -> same(each, member));
+    return members.stream().anyMatch(each -> isSameMember(each, member));
   }
 
-  public static boolean same(QuorumMember a, QuorumMember b) {
+  public static boolean isSameMember(QuorumMember a, QuorumMember b) {
     return a.nodeId() == b.nodeId() && a.directoryId().equals(b.directoryId());
   }
 }

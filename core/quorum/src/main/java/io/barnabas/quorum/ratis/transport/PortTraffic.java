@@ -25,7 +25,7 @@ public final class PortTraffic extends ServerStreamTracer {
   }
 
   /** Extends a gRPC server's setup so that the messages and bytes of all its calls are counted. */
-  public GrpcServices.Customizer counting(GrpcServices.Customizer services) {
+  public GrpcServices.Customizer withTrafficCounters(GrpcServices.Customizer services) {
     Factory forAllCalls =
         new Factory() {
           @Override

@@ -1,7 +1,6 @@
 package io.barnabas.quorum.ratis.transport;
 
 import io.barnabas.quorum.ratis.HangCheck;
-import io.barnabas.quorum.ratis.group.UnflushedEntries;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.util.HashSet;
@@ -37,12 +36,13 @@ public final class RaftRequestAdmission {
   /** An incoming gRPC call from another Raft server, which carries one or more requests. */
   interface Call {
     /** Aborts the gRPC call, so that the other server opens a new one. */
-    void cut();
+    void abort();
   }
 
   /**
    * The state for delivering entries to Ratis. Each start of Raft has its own, because a hung
    * thread may keep the lock.
+   *
    * @param turn held from the check for unflushed entries until Ratis has the request
    */
   private record Writing(LongPredicate isUnderWay, ReentrantLock turn) {}
@@ -85,19 +85,20 @@ public final class RaftRequestAdmission {
 
   /**
    * Sets the test for which indexes have unflushed entries, for a newly started Raft group. {@link
-   * #deliver} delays requests that overlap them.
+   * #deliverAfterOverlapsFlushed} delays requests that overlap them.
    */
-  public void watch(LongPredicate entriesUnderWay) {
+  public void setUnflushedEntries(LongPredicate entriesUnderWay) {
     writing = new Writing(entriesUnderWay, new ReentrantLock());
   }
 
   /**
    * Passes a request with entries to Ratis, after waiting until no earlier request has an unflushed
-   * entry at any of their indexes. Call it within {@link #pass}, so that {@link HangCheck} detects
-   * a wait that is too long.
+   * entry at any of their indexes. Call it within {@link #runIfOpen}, so that {@link HangCheck}
+   * detects a wait that is too long.
+   *
    * @return false if the gate closed first
    */
-  boolean deliver(long firstIndex, long lastIndex, Runnable request) {
+  boolean deliverAfterOverlapsFlushed(long firstIndex, long lastIndex, Runnable request) {
     while (!tryDeliver(writing, firstIndex, lastIndex, request)) {
       if (!open) {
         return false;
@@ -145,7 +146,7 @@ public final class RaftRequestAdmission {
   }
 
   /** Records that a leader is alive now, because it has sent a request or is this node. */
-  public void led() {
+  public void recordLeaderContact() {
     ledNanos = world.clock().nanoTime();
   }
 
@@ -153,7 +154,7 @@ public final class RaftRequestAdmission {
    * Returns the time since a leader was last known to be alive, or since the Raft group started if
    * that is more recent.
    */
-  public long unledNanos() {
+  public long nanosSinceLeaderContact() {
     return world.clock().nanoTime() - ledNanos;
   }
 
@@ -161,16 +162,16 @@ public final class RaftRequestAdmission {
    * Returns for how long Ratis has been processing its oldest unfinished request, or 0 if there is
    * none.
    */
-  public long busyNanos() {
+  public long oldestRequestAgeNanos() {
     return monitor.locked(() ->
         taking.isEmpty() ? 0 : world.clock().nanoTime() - taking.iterator().next().beganNanos);
   }
 
-  void began(Call call) {
+  void registerCall(Call call) {
     monitor.runLocked(() -> calls.add(call));
   }
 
-  void ended(Call call) {
+  void unregisterCall(Call call) {
     monitor.runLocked(() -> calls.remove(call));
   }
 
@@ -196,14 +197,14 @@ public final class RaftRequestAdmission {
     } finally {
       monitor.unlock();
     }
-    hung.forEach(Call::cut);
+    hung.forEach(Call::abort);
   }
 
   /**
    * Runs a Raft request and tracks it as in progress meanwhile. Returns false without running it if
    * the gate is closed.
    */
-  boolean pass(Runnable request) {
+  boolean runIfOpen(Runnable request) {
     Request passing = new Request(world.clock().nanoTime());
     monitor.lock();
     try {
@@ -218,11 +219,11 @@ public final class RaftRequestAdmission {
       request.run();
       return true;
     } finally {
-      taken(passing);
+      markRequestFinished(passing);
     }
   }
 
-  private void taken(Request request) {
+  private void markRequestFinished(Request request) {
     monitor.update(() -> taking.remove(request));
   }
 }

@@ -42,11 +42,12 @@ public final class RatisStreams implements AutoCloseable {
      * Returns whether this dialer opens the connections to the given address. If not, gRPC opens a
      * socket itself.
      */
-    boolean isFor(InetSocketAddress member);
+    boolean handlesAddress(InetSocketAddress member);
 
     /**
      * Opens a connection to another member, authenticated and encrypted as the node's settings
      * require.
+     *
      * @throws java.net.ConnectException only if no process listens at the address
      */
     Connection open(InetSocketAddress member) throws IOException;
@@ -65,7 +66,7 @@ public final class RatisStreams implements AutoCloseable {
    * the certificate of a peer that begins with TLS. Every other peer counts as a node, so the
    * caller must have admitted it.
    */
-  public void take(Connection accepted) {
+  public void acceptConnection(Connection accepted) {
     Server current = server;
     try {
       if (current == null) {
@@ -80,9 +81,10 @@ public final class RatisStreams implements AutoCloseable {
   }
 
   /**
-   * Configures a gRPC server to get its connections from {@link #take} instead of binding a port.
+   * Configures a gRPC server to get its connections from {@link #acceptConnection} instead of
+   * binding a port.
    */
-  public NettyServerBuilder serving(NettyServerBuilder builder) {
+  public NettyServerBuilder configureServer(NettyServerBuilder builder) {
     return builder
         .channelFactory(Server::new)
         .bossEventLoopGroup(loops)
@@ -95,7 +97,7 @@ public final class RatisStreams implements AutoCloseable {
    */
   public Optional<NettyChannelBuilder> channelTo(String host, int port) {
     InetSocketAddress member = InetSocketAddress.createUnresolved(host, port);
-    if (!dialer.isFor(member)) {
+    if (!dialer.handlesAddress(member)) {
       return Optional.empty();
     }
     return Optional.of(

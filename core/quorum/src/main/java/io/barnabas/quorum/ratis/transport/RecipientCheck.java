@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * would also accept calls to the member that this node was with its former disk, and fail when
  * entries arrive for both at once. No call passes while Raft is not running, because Ratis would
  * log each as an error with a stack trace.
+ *
  * <p>A vote request to an observer is blocked too. The candidate has promoted this member, which
  * has not learnt of that yet. Ratis (3.3.0) would refuse the vote, and a sole voter that lost its
  * leadership while adding a second voter would never lead again. Without a response, it is elected.
@@ -41,7 +42,7 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     this.gate = gate;
     this.call = call;
     this.next = next;
-    gate.began(this);
+    gate.registerCall(this);
   }
 
   @Override
@@ -57,25 +58,27 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     } else if (message instanceof RequestVoteRequestProto && !self.votes().getAsBoolean()) {
       refuse("No voter yet");
     } else {
-      tellGate(message);
-      if (!gate.pass(() -> passOn(message))) {
+      recordLeaderActivity(message);
+      if (!gate.runIfOpen(() -> forwardToRatis(message))) {
         refuse("Not running any more");
       }
     }
   }
 
-  private void passOn(Q message) {
-    Runnable request =
-        () -> super.onMessage(withoutStaleMembers(committingOnlyWhatMatches(message)));
+  private void forwardToRatis(Q message) {
+    Runnable request = () -> super.onMessage(withoutStaleMembers(withCappedCommitIndex(message)));
     boolean hasPassed = true;
     switch (message) {
       case AppendEntriesRequestProto append when append.getEntriesCount() > 0 -> {
         long firstIndex = append.getEntries(0).getIndex();
-        hasPassed = gate.deliver(firstIndex, firstIndex + append.getEntriesCount() - 1, request);
+        hasPassed =
+            gate.deliverAfterOverlapsFlushed(
+                firstIndex, firstIndex + append.getEntriesCount() - 1, request);
       }
       // Snapshot requests are delivered one at a time: each rewrites the file of members without a
       // lock, and a leader repeats a slow one.
-      case InstallSnapshotRequestProto _ -> hasPassed = gate.deliver(0, -1, request);
+      case InstallSnapshotRequestProto _ ->
+          hasPassed = gate.deliverAfterOverlapsFlushed(0, -1, request);
       case StartLeaderElectionRequestProto _ -> {
         gate.awaitCommitEntry(self.isCommitEntryDue());
         request.run();
@@ -101,19 +104,19 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     return message;
   }
 
-  private void tellGate(Q message) {
+  private void recordLeaderActivity(Q message) {
     if (message instanceof AppendEntriesRequestProto append) {
-      gate.led();
+      gate.recordLeaderContact();
       if (append.getEntriesCount() > 0) {
-        gate.entries().offer();
+        gate.entries().recordEntriesReceived();
       }
     } else if (message instanceof InstallSnapshotRequestProto) {
-      gate.led();
+      gate.recordLeaderContact();
     }
   }
 
   private void refuse(String why) {
-    if (end(why)) {
+    if (closeCall(why)) {
       next.onCancel();
     }
   }
@@ -121,7 +124,7 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
   /**
    * Closes the gRPC call with the given reason. Returns false if this check had already closed it.
    */
-  private boolean end(String why) {
+  private boolean closeCall(String why) {
     if (refused.getAndSet(true)) {
       return false;
     }
@@ -139,7 +142,7 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
    * entry there may come from another leader. The node would then reject the correct entry forever.
    */
   @SuppressWarnings("unchecked") // The rebuilt message has the same class as the original.
-  static <Q> Q committingOnlyWhatMatches(Q message) {
+  static <Q> Q withCappedCommitIndex(Q message) {
     if (message instanceof AppendEntriesRequestProto append
         && !append.hasPreviousLog()
         && append.getLeaderCommit() >= append.getEntriesCount()) {
@@ -153,19 +156,19 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
    * because the thread that processes the call's requests hangs.
    */
   @Override
-  public void cut() {
-    end("Restarts");
+  public void abort() {
+    closeCall("Restarts");
   }
 
   @Override
   public void onCancel() {
-    gate.ended(this);
+    gate.unregisterCall(this);
     super.onCancel();
   }
 
   @Override
   public void onComplete() {
-    gate.ended(this);
+    gate.unregisterCall(this);
     super.onComplete();
   }
 
@@ -180,7 +183,7 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     }
     if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
       super.onHalfClose();
-    } else if (!gate.pass(super::onHalfClose)) {
+    } else if (!gate.runIfOpen(super::onHalfClose)) {
       refuse("Not running any more");
     }
   }

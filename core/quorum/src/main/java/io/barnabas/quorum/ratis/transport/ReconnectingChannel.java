@@ -81,7 +81,7 @@ public final class ReconnectingChannel extends Channel {
     return calls;
   }
 
-  private synchronized void requested() {
+  private synchronized void startSilenceTimer() {
     if (!awaitsResponse) {
       awaitsResponse = true;
       deadlineNanos = clock.nanoTime() + MAX_SILENCE_NANOS;
@@ -92,7 +92,7 @@ public final class ReconnectingChannel extends Channel {
     }
   }
 
-  private synchronized void transferring(int bytes) {
+  private synchronized void extendDeadlineForTransfer(int bytes) {
     long endNanos = clock.nanoTime() + TimeUnit.SECONDS.toNanos(bytes / MIN_BYTES_PER_SECOND);
     if (endNanos - transferEndNanos > 0) {
       transferEndNanos = endNanos;
@@ -104,12 +104,12 @@ public final class ReconnectingChannel extends Channel {
     return Math.max(deadlineNanos - now, transferEndNanos - now);
   }
 
-  private synchronized void responded() {
+  private synchronized void recordResponse() {
     awaitsResponse = false;
   }
 
   private void reconnectIfSilent() {
-    if (takeExpiry()) {
+    if (checkSilenceExpired()) {
       QuorumLogger.LOG.debug("No response from {}: reconnecting", authority());
       // Drop the connection before cancelling the calls, because a cancelled caller may retry at
       // once.
@@ -122,13 +122,13 @@ public final class ReconnectingChannel extends Channel {
    * Returns true, once, if the silence deadline has passed without a response. If the deadline has
    * moved, reschedules the timer instead.
    */
-  private synchronized boolean takeExpiry() {
+  private synchronized boolean checkSilenceExpired() {
     hasTimer = false;
     if (!awaitsResponse) {
       return false;
     }
     if (remainingNanos() > 0) {
-      requested();
+      startSilenceTimer();
       return false;
     }
     awaitsResponse = false;
@@ -159,7 +159,7 @@ public final class ReconnectingChannel extends Channel {
     public boolean isReady() {
       boolean ready = super.isReady();
       if (!ready) {
-        requested();
+        startSilenceTimer();
       }
       return ready;
     }
@@ -167,9 +167,9 @@ public final class ReconnectingChannel extends Channel {
     @Override
     public void sendMessage(Q request) {
       if (request instanceof MessageLite message && super.isReady()) {
-        transferring(message.getSerializedSize());
+        extendDeadlineForTransfer(message.getSerializedSize());
       }
-      requested();
+      startSilenceTimer();
       super.sendMessage(request);
     }
   }
@@ -182,7 +182,7 @@ public final class ReconnectingChannel extends Channel {
 
     @Override
     public void onMessage(A response) {
-      responded();
+      recordResponse();
       super.onMessage(response);
     }
 
@@ -197,7 +197,7 @@ public final class ReconnectingChannel extends Channel {
           && status.getCode() != Status.Code.CANCELLED
           && status.getCode() != Status.Code.DEADLINE_EXCEEDED
           && channel.getState(false) == ConnectivityState.READY) {
-        responded();
+        recordResponse();
       }
       super.onClose(status, trailers);
     }

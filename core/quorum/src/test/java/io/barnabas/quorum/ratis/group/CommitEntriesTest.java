@@ -39,7 +39,7 @@ class CommitEntriesTest {
         log.appendEntry(entry.build()).join();
       }
 
-      assertThat(CommitEntries.isOneDue(log)).isEqualTo(isDue);
+      assertThat(CommitEntries.isCommitEntryDue(log)).isEqualTo(isDue);
     }
   }
 }

@@ -96,7 +96,7 @@ class LeadershipTransferTest {
           });
       var transfer = new LeadershipTransfer(leader.node(), ClientId.randomId(), () -> 1);
 
-      assertThat(transfer.isTakenOver(division, stopped)).isFalse();
+      assertThat(transfer.tryTransferTo(division, stopped)).isFalse();
       assertThat(calls).hasValue(1);
 
       assertThat(leader.propose(1, "after".getBytes(UTF_8)).join()).isTrue();

@@ -10,22 +10,22 @@ class SnapshotPolicyTest {
 
   @Test
   void aSnapshotIsDueAfterEnoughBytesAndOnlyOneAtATime() {
-    assertThat(due.applied(99)).isFalse();
-    assertThat(due.applied(1)).isTrue();
-    assertThat(due.applied(1_000)).isFalse();
-    due.taken();
-    due.responded();
-    assertThat(due.applied(99)).isFalse();
-    assertThat(due.applied(1)).isTrue();
+    assertThat(due.addBytesAndCheckDue(99)).isFalse();
+    assertThat(due.addBytesAndCheckDue(1)).isTrue();
+    assertThat(due.addBytesAndCheckDue(1_000)).isFalse();
+    due.onSnapshotTaken();
+    due.onSnapshotRequestEnded();
+    assertThat(due.addBytesAndCheckDue(99)).isFalse();
+    assertThat(due.addBytesAndCheckDue(1)).isTrue();
   }
 
   @Test
   void aFailedSnapshotIsRetriedButNotAtEveryEntry() {
-    assertThat(due.applied(100)).isTrue();
-    due.responded();
-    assertThat(due.applied(24)).isFalse();
-    assertThat(due.applied(1)).isTrue();
-    due.responded();
-    assertThat(due.applied(25)).isTrue();
+    assertThat(due.addBytesAndCheckDue(100)).isTrue();
+    due.onSnapshotRequestEnded();
+    assertThat(due.addBytesAndCheckDue(24)).isFalse();
+    assertThat(due.addBytesAndCheckDue(1)).isTrue();
+    due.onSnapshotRequestEnded();
+    assertThat(due.addBytesAndCheckDue(25)).isTrue();
   }
 }

@@ -54,12 +54,12 @@ class StoredGroupTest {
       List<String> entries = nodes.commitAll("a", 5);
       nodes.stop(1);
       assertThat(entries(nodes)).isEqualTo(entries);
-      LogEnd end = read(nodes).end();
+      LogEnd end = read(nodes).logEnd();
       Path last = files(nodes, "current", "log_").getLast();
       try (FileChannel file = FileChannel.open(last, StandardOpenOption.WRITE)) {
         file.truncate(file.size() - 3);
       }
-      assertThat(read(nodes).end()).isEqualTo(new LogEnd(end.term(), end.index() - 1));
+      assertThat(read(nodes).logEnd()).isEqualTo(new LogEnd(end.term(), end.index() - 1));
     }
   }
 

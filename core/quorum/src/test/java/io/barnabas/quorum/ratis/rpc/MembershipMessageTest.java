@@ -34,23 +34,24 @@ class MembershipMessageTest {
 
   @Test
   void aRequestIsReadAsItWasWritten() throws IOException {
-    assertThat(MembershipMessage.query(MembershipMessage.encode(HERE))).isEqualTo(HERE);
+    assertThat(MembershipMessage.decodeQuery(MembershipMessage.encode(HERE))).isEqualTo(HERE);
   }
 
   /** Earlier releases stop reading where the message ends without them. */
   @Test
   void aClaimAndItsComparisonAreAppended() throws IOException {
     for (OptionalInt checksum : List.of(OptionalInt.empty(), OptionalInt.of(-9))) {
-      MembershipQuery query = HERE.with(new Claim(new CommittedEntry(7, 8, checksum), true));
+      MembershipQuery query = HERE.withClaim(new Claim(new CommittedEntry(7, 8, checksum), true));
       byte[] bytes = MembershipMessage.encode(query);
       assertThat(bytes).startsWith(MembershipMessage.encode(HERE));
-      assertThat(MembershipMessage.query(bytes)).isEqualTo(query);
+      assertThat(MembershipMessage.decodeQuery(bytes)).isEqualTo(query);
     }
     Response plain = response(Optional.of(STANDING));
     for (Comparison comparison : Comparison.values()) {
-      byte[] bytes = MembershipMessage.encode(plain.with(comparison));
+      byte[] bytes = MembershipMessage.encode(plain.withComparison(comparison));
       assertThat(bytes).startsWith(MembershipMessage.encode(plain));
-      assertThat(MembershipMessage.response(bytes)).isEqualTo(plain.with(comparison));
+      assertThat(MembershipMessage.decodeResponse(bytes))
+          .isEqualTo(plain.withComparison(comparison));
     }
   }
 
@@ -59,7 +60,7 @@ class MembershipMessageTest {
   void aLaterReleasesRequestIsRefused() {
     String bytes = new String(MembershipMessage.encode(HERE), StandardCharsets.ISO_8859_1);
     byte[] later = bytes.replace("HERE", "LATE").getBytes(StandardCharsets.ISO_8859_1);
-    assertThatThrownBy(() -> MembershipMessage.query(later))
+    assertThatThrownBy(() -> MembershipMessage.decodeQuery(later))
         .isInstanceOf(IOException.class)
         .hasMessage("Unknown request LATE");
   }
@@ -67,8 +68,10 @@ class MembershipMessageTest {
   @Test
   void aResponseSaysWhichBootstrapANodeIsFrom() throws IOException {
     Response response = response(Optional.of(STANDING));
-    assertThat(MembershipMessage.response(MembershipMessage.encode(response))).isEqualTo(response);
-    assertThat(MembershipMessage.response(MembershipMessage.encode(response(Optional.empty()))))
+    assertThat(MembershipMessage.decodeResponse(MembershipMessage.encode(response)))
+        .isEqualTo(response);
+    assertThat(
+            MembershipMessage.decodeResponse(MembershipMessage.encode(response(Optional.empty()))))
         .isEqualTo(response(Optional.empty()));
   }
 
@@ -77,12 +80,13 @@ class MembershipMessageTest {
   void messagesOfTheFirstReleaseBelongToTheFirstGeneration() throws IOException {
     byte[] query = MembershipMessage.encode(HERE);
     int generation = 1 + Integer.BYTES + 2 * Long.BYTES;
-    assertThat(MembershipMessage.query(Arrays.copyOf(query, query.length - generation - 1)))
+    assertThat(MembershipMessage.decodeQuery(Arrays.copyOf(query, query.length - generation - 1)))
         .isEqualTo(HERE);
     byte[] response = MembershipMessage.encode(response(Optional.of(STANDING)));
     int standing = generation + 2 + 2 * Integer.BYTES;
-    assertThat(MembershipMessage.response(Arrays.copyOf(response, response.length - standing)))
-        .isEqualTo(response(Optional.of(MembershipStatus.usual(new UUID(1, 2)))));
+    assertThat(
+            MembershipMessage.decodeResponse(Arrays.copyOf(response, response.length - standing)))
+        .isEqualTo(response(Optional.of(MembershipStatus.assumedForOldRelease(new UUID(1, 2)))));
   }
 
   private static Response response(Optional<MembershipStatus> standing) {

@@ -64,7 +64,7 @@ class SnapshotFilesTest {
   void aLogOfAnotherTermDoesNotStandIn() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
       Path newest = stopWithTwoSnapshots(nodes, false);
-      TermIndex last = SnapshotFiles.lastIn(newest);
+      TermIndex last = SnapshotFiles.lastEntryOf(newest);
       String name = "snapshot.%s_%s".formatted(last.getTerm() + 1, last.getIndex());
       Path ofLaterTerm = Files.move(newest, newest.resolveSibling(name));
       ClusterFile cluster = ClusterFile.read(nodes.directory(1)).orElseThrow();
@@ -118,7 +118,7 @@ class SnapshotFilesTest {
     if (purged) {
       delete(folders.getCurrentDir().toPath(), "log_*-*");
     }
-    return SnapshotFiles.newestFirst(folders.getStateMachineDir().toPath()).getFirst();
+    return SnapshotFiles.listNewestFirst(folders.getStateMachineDir().toPath()).getFirst();
   }
 
   private static void delete(Path folder, String glob) throws IOException {

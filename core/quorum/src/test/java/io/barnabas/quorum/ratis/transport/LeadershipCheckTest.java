@@ -56,10 +56,10 @@ class LeadershipCheckTest {
     List<String> asked = new ArrayList<>();
     AtomicBoolean former = new AtomicBoolean(true);
     LeadershipCheck check = new LeadershipCheck(new ManualClock());
-    check.sendsThrough(sender("2", former, asked));
+    check.registerSender(sender("2", former, asked));
     former.set(false);
-    check.sendsThrough(sender("3", new AtomicBoolean(true), asked));
-    var _ = check.ask(division);
+    check.registerSender(sender("3", new AtomicBoolean(true), asked));
+    var _ = check.confirmLeadership(division);
     assertThat(asked).containsExactly("3");
   }
 }

@@ -14,16 +14,16 @@ class OfferedEntriesTest {
   private void offer(int times) {
     for (int i = 0; i < times; i++) {
       clock.advance(SECOND_NANOS);
-      entries.offer();
+      entries.recordEntriesReceived();
     }
   }
 
   @Test
   void entriesThatKeepComingAreRefusedUntilOneIsFlushed() {
     offer(12);
-    assertThat(entries.refusedNanos(0)).isEqualTo(11 * SECOND_NANOS);
-    assertThat(entries.refusedNanos(1)).isZero();
-    assertThat(entries.refusedNanos(1)).isZero();
+    assertThat(entries.unflushedArrivalNanos(0)).isEqualTo(11 * SECOND_NANOS);
+    assertThat(entries.unflushedArrivalNanos(1)).isZero();
+    assertThat(entries.unflushedArrivalNanos(1)).isZero();
   }
 
   /** The last request of a busy time may come twice. */
@@ -32,6 +32,6 @@ class OfferedEntriesTest {
     offer(1);
     clock.advance(3_600 * SECOND_NANOS);
     offer(2);
-    assertThat(entries.refusedNanos(0)).isEqualTo(SECOND_NANOS);
+    assertThat(entries.unflushedArrivalNanos(0)).isEqualTo(SECOND_NANOS);
   }
 }

@@ -30,7 +30,7 @@ class RaftRequestAdmissionTest {
               events.add("stopped");
             });
     boolean passed =
-        gate.pass(() -> {
+        gate.runIfOpen(() -> {
           stop.start();
           while (stop.getState() != Thread.State.TIMED_WAITING && stop.isAlive()) {
             Thread.onSpinWait();
@@ -39,7 +39,7 @@ class RaftRequestAdmissionTest {
         });
     stop.join();
     assertThat(passed).isTrue();
-    assertThat(gate.pass(() -> events.add("late"))).isFalse();
+    assertThat(gate.runIfOpen(() -> events.add("late"))).isFalse();
     assertThat(events).containsExactly("taken", "stopped");
   }
 
@@ -50,13 +50,13 @@ class RaftRequestAdmissionTest {
       RaftRequestAdmission gate = new RaftRequestAdmission(world);
       gate.open();
       List<String> events = new ArrayList<>();
-      gate.began(() -> events.add("cut"));
+      gate.registerCall(() -> events.add("cut"));
       WorldThread hung =
           world
               .threads()
-              .startVirtual("hung", () -> gate.pass(() -> world.threads().sleep(HOUR_NANOS)));
+              .startVirtual("hung", () -> gate.runIfOpen(() -> world.threads().sleep(HOUR_NANOS)));
       world.threads().sleep(SECOND_NANOS);
-      assertThat(gate.busyNanos()).isPositive();
+      assertThat(gate.oldestRequestAgeNanos()).isPositive();
       gate.close();
       assertThat(events).containsExactly("cut");
       gate.open();
@@ -65,7 +65,7 @@ class RaftRequestAdmissionTest {
       assertThat(world.clock().nanoTime() - beganNanos).isLessThan(SECOND_NANOS);
       hung.join();
       gate.open();
-      assertThat(gate.pass(() -> events.add("taken"))).isTrue();
+      assertThat(gate.runIfOpen(() -> events.add("taken"))).isTrue();
       assertThat(events).containsExactly("cut", "taken");
     });
   }

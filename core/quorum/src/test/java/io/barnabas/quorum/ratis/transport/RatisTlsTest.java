@@ -96,7 +96,7 @@ class RatisTlsTest {
             its.tuning());
     QuorumMember asking = new QuorumMember(9, new UUID(9, 9), its.host(), its.port());
     try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
-      return rpc.ask(
+      return rpc.sendRequest(
               its.host(),
               its.port(),
               new MembershipQuery(Kind.GREET, Optional.empty(), asking, false),

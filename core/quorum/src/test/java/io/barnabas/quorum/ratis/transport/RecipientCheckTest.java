@@ -62,7 +62,7 @@ class RecipientCheckTest {
     for (int i = 0; i < entries; i++) {
       request.addEntries(LogEntryProto.newBuilder().setTerm(8).setIndex(i));
     }
-    AppendEntriesRequestProto passed = RecipientCheck.committingOnlyWhatMatches(request.build());
+    AppendEntriesRequestProto passed = RecipientCheck.withCappedCommitIndex(request.build());
     assertThat(passed).isEqualTo(request.setLeaderCommit(expected).build());
   }
 
@@ -81,12 +81,12 @@ class RecipientCheckTest {
                 @Override
                 public void onHalfClose() {
                   world.threads().sleep(SECOND_NANOS);
-                  busyNanos.set(gate.busyNanos());
+                  busyNanos.set(gate.oldestRequestAgeNanos());
                 }
               });
       request.onHalfClose();
       assertThat(busyNanos.get()).isGreaterThanOrEqualTo(SECOND_NANOS);
-      assertThat(gate.busyNanos()).isZero();
+      assertThat(gate.oldestRequestAgeNanos()).isZero();
     });
   }
 
@@ -102,8 +102,8 @@ class RecipientCheckTest {
         new RecipientCheck<>(SELF, gate, new EndedCall<>(), new ServerCall.Listener<Object>() {})
             .onMessage(entriesFor("former"));
       }
-      assertThat(gate.entries().refusedNanos(0)).isZero();
-      assertThat(gate.unledNanos()).isGreaterThan(SECOND_NANOS);
+      assertThat(gate.entries().unflushedArrivalNanos(0)).isZero();
+      assertThat(gate.nanosSinceLeaderContact()).isGreaterThan(SECOND_NANOS);
     });
   }
 
@@ -123,7 +123,8 @@ class RecipientCheckTest {
     long fsyncedNanos = world.clock().nanoTime() + SECOND_NANOS;
     world.run(() -> {
       RaftRequestAdmission gate = new RaftRequestAdmission(world);
-      gate.watch(index -> index == underWay && world.clock().nanoTime() < fsyncedNanos);
+      gate.setUnflushedEntries(
+          index -> index == underWay && world.clock().nanoTime() < fsyncedNanos);
       gate.open();
       ServerCall.Listener<Object> ratis =
           new ServerCall.Listener<>() {
@@ -196,8 +197,9 @@ class RecipientCheckTest {
             world.threads().sleep(SECOND_NANOS);
             events.add("ends");
           };
-      WorldThread other = world.threads().startVirtual("call", () -> gate.deliver(5, 5, slow));
-      gate.deliver(5, 6, slow);
+      WorldThread other =
+          world.threads().startVirtual("call", () -> gate.deliverAfterOverlapsFlushed(5, 5, slow));
+      gate.deliverAfterOverlapsFlushed(5, 6, slow);
       other.join();
     });
     assertThat(events).containsExactly("begins", "ends", "begins", "ends");
@@ -261,8 +263,8 @@ class RecipientCheckTest {
   @Test
   void aRequestDoesNotWaitAtAClosedGate() {
     RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
-    gate.watch(_ -> true);
-    assertThat(gate.deliver(5, 5, () -> fail("it has passed"))).isFalse();
+    gate.setUnflushedEntries(_ -> true);
+    assertThat(gate.deliverAfterOverlapsFlushed(5, 5, () -> fail("it has passed"))).isFalse();
     gate.awaitCommitEntry(() -> fail("it has read a log that may be closed"));
   }
 
@@ -270,7 +272,7 @@ class RecipientCheckTest {
   @Test
   void aCallThatHasEndedCanBeCut() {
     RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
-    assertThatCode(() -> request(gate, new ServerCall.Listener<>() {}).cut())
+    assertThatCode(() -> request(gate, new ServerCall.Listener<>() {}).abort())
         .doesNotThrowAnyException();
   }
 

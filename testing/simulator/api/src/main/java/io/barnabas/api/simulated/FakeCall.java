@@ -129,7 +129,7 @@ public final class FakeCall implements Call {
 
   /** Nothing else is read, and the message stays as it is. */
   @Override
-  public void holdUntil(CompletionStage<?> done) {
+  public void pauseReadingUntil(CompletionStage<?> done) {
     held = done.toCompletableFuture();
   }
 
@@ -139,7 +139,7 @@ public final class FakeCall implements Call {
   }
 
   @Override
-  public void holdFor(long nanos) {
+  public void pauseReadingFor(long nanos) {
     heldNanos = nanos;
   }
 
@@ -194,7 +194,7 @@ public final class FakeCall implements Call {
   }
 
   @Override
-  public void awaitsFollowers() {
+  public void markAwaitingReplication() {
     awaitsFollowers = true;
   }
 

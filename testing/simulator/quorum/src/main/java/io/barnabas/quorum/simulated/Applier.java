@@ -106,7 +106,7 @@ final class Applier {
       Leadership now = node.view();
       if (!now.equals(told)) {
         told = now;
-        to.led(now);
+        to.onLeadershipChanged(now);
       } else if (hasEntries()) {
         applyNext(to);
       }

@@ -417,7 +417,7 @@ final class NodeQuorum implements Quorum {
   }
 
   @Override
-  public boolean handOver() {
+  public boolean transferLeadership() {
     return !leads()
         || quorum.voters().stream()
             .filter(voter -> voter != self)

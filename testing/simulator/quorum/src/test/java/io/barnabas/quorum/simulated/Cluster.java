@@ -84,7 +84,7 @@ final class Cluster {
     }
 
     @Override
-    public void led(Leadership newLeadership) {
+    public void onLeadershipChanged(Leadership newLeadership) {
       assertThat(newLeadership.epoch()).isGreaterThanOrEqualTo(leadership.epoch());
       leadership = newLeadership;
       if (newLeadership.active()) {

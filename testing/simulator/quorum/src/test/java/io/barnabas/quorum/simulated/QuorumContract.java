@@ -241,7 +241,7 @@ abstract class QuorumContract {
       all.awaitAll(List.of("a0"));
       int epoch = all.quorums().get(active).leadership().epoch();
       boolean alone = nodes.members().size() == 1;
-      assertThat(all.quorums().get(active).handOver()).isEqualTo(!alone);
+      assertThat(all.quorums().get(active).transferLeadership()).isEqualTo(!alone);
       if (!alone) {
         all.await(() -> !all.quorums().get(active).leadership().active());
       }

@@ -150,7 +150,7 @@ class SimulatedQuorumTest {
             cluster.sleep(SECOND_NANOS);
             assertThat(own).isNotDone();
             assertThat(cluster.quorum.leader()).hasValue(leader);
-            assertThat(cluster.node(leader).quorum.handOver()).isTrue();
+            assertThat(cluster.node(leader).quorum.transferLeadership()).isTrue();
             int next = cluster.awaitActiveOtherThan(leader);
             assertThat(cluster.seen(next)).containsExactly("of the others", "own");
             cluster.quorum.heal(leader);

@@ -37,7 +37,7 @@ final class Told implements CommitListener {
   }
 
   @Override
-  public void led(Leadership newLeadership) {
+  public void onLeadershipChanged(Leadership newLeadership) {
     if (newLeadership.epoch() < leadership.epoch()) {
       throw new IllegalStateException(newLeadership + " after " + leadership);
     }
