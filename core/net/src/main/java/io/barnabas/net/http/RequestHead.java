@@ -33,7 +33,7 @@ public record RequestHead(
   private static final RequestHead MALFORMED = new RequestHead("", "", "", false, Map.of(), true);
 
   /**
-   * Matches host names that nobody can register in public DNS: names without a dot, IP addresses,
+   * Matches host names that cannot be registered in public DNS: names without a dot, IP addresses,
    * and reserved domains such as .internal.
    */
   private static final Pattern NOT_PUBLIC =

@@ -276,7 +276,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
 
   /**
    * Returns the index of the last entry applied on this node, once it has applied everything that
-   * the leader has committed. This relies on Ratis's possibly stale view of who leads, so a
+   * the leader has committed. This relies on Ratis's possibly stale view of the leader, so a
    * linearizable read also needs a {@link LeadershipCheck}.
    */
   public CompletableFuture<Long> appliedIndex() {
