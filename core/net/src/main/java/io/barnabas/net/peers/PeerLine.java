@@ -316,7 +316,7 @@ public final class PeerLine implements AutoCloseable {
 
   private void checkOpen() throws IOException {
     if (closed) {
-      throw new IOException("nothing is asked any more");
+      throw new IOException("the connection is closed");
     }
   }
 

@@ -257,7 +257,7 @@ final class LeaderWatch {
                           last == null ? TermIndexProto.getDefaultInstance() : last.toProto())
                       .build());
     } catch (IOException e) {
-      QuorumLogger.LOG.info("Not elected early: {}", e.getMessage());
+      QuorumLogger.LOG.info("The early election could not be started: {}", e.getMessage());
     }
   }
 

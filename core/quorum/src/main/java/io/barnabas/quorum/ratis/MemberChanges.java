@@ -339,7 +339,7 @@ final class MemberChanges {
           Reason.NOT_NOW, "The members have changed meanwhile, or too many would change at once");
     }
     if (failure instanceof NotLeaderException) {
-      return new IOException("This node stopped to lead before the change was known", failure);
+      return new IOException("This node lost its leadership during the change", failure);
     }
     if (failure instanceof RuntimeException defect) {
       return new MembershipException(Reason.NOT_NOW, stepDownAfterFailedChange(defect));

@@ -340,7 +340,7 @@ final class QuorumSupervisor {
       kept.restart();
     } else if (silence.isLeaderlessFor(LeaderSilence.FORGOTTEN_MS)
         && kept.node().waitsForLeader()) {
-      LOG.info("No leader is there to begin with: this node votes for one");
+      LOG.info("The quorum has no leader, so this node starts voting");
       kept.submitRatisCall(kept.node()::unblockVoting);
     } else if (stoppedByOthers
         || silence.isDroppedByLeader(division, self)

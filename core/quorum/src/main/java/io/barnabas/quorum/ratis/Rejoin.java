@@ -404,7 +404,7 @@ final class Rejoin {
           stored.orElseThrow(() ->
               new IOException(
                   "None of the controllers has metadata that it can read; restore a backup, or"
-                      + " empty their data directories, so that they found a cluster"));
+                      + " empty their data directories, so that they start a new cluster"));
       return new Round(Optional.of(NewGroup.rebootstrap(options, own, newest)), "");
     }
     return waiting(

@@ -140,7 +140,7 @@ public final class Proposals {
    * because the snapshot does not show which entries it includes.
    */
   void failProposalsCoveredBySnapshot(long index) {
-    fail(index, new IOException("A snapshot was taken over, in which the entry may be"));
+    fail(index, new IOException("The outcome is unknown: a snapshot replaced the log"));
   }
 
   /**

@@ -269,7 +269,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   private static IOException translateRejection(Throwable thrown) {
     Throwable cause = JavaUtils.unwrapCompletionException(thrown);
     if (cause instanceof ResourceUnavailableException) {
-      return new NotAppendedException("Too much waits for the quorum");
+      return new NotAppendedException("Too many bytes are queued for the quorum");
     }
     return new NotLeadingException("This node does not lead the quorum: " + cause.getMessage());
   }

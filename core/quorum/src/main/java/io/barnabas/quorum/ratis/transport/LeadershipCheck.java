@@ -156,6 +156,6 @@ public final class LeadershipCheck {
       open.remove(query);
     }
     query.confirmed.completeExceptionally(
-        new IOException("Most voters of the quorum do not respond this node"));
+        new IOException("Most voters of the quorum do not respond to this node"));
   }
 }
