@@ -115,7 +115,7 @@ public final class LeadershipCheck {
 
   @SuppressWarnings(
       "ReferenceEquality") // Senders are compared by identity, because a former sender to the same
-                           // follower does not count.
+  // follower does not count.
   void onFollowerResponse(LogAppender sender, AppendEntriesReplyProto response) {
     synchronized (this) {
       RaftPeerId follower = sender.getFollowerId();
