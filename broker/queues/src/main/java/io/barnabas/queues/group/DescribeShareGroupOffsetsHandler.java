@@ -74,7 +74,8 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
   private CompletableFuture<Draft> draft(
       DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup asked, Call call) {
     String id = asked.groupId();
-    Errors error = groups.check(call, AclOperation.DESCRIBE, id);
+    boolean isFromNode = ShareGroupTopics.isFromNode(call);
+    Errors error = isFromNode ? Errors.NONE : groups.check(call, AclOperation.DESCRIBE, id);
     if (error != Errors.NONE) {
       return CompletableFuture.completedFuture(refused(id, error));
     }
@@ -90,7 +91,8 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
     var group =
         new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup()
             .setGroupId(id)
-            .setTopics(topics(asked, known.values(), call.access()));
+            .setTopics(
+                topics(asked, known.values(), isFromNode ? Access.UNLIMITED : call.access()));
     List<TopicIdPartition> stored = new ArrayList<>();
     for (var topic : group.topics()) {
       ShareTopic shared = known.get(topic.topicId());

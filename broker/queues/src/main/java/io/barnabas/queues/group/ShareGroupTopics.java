@@ -3,6 +3,7 @@ package io.barnabas.queues.group;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.net.Call;
 import io.barnabas.net.peers.PeerLimits;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Asks the coordinator of a share group which topics the group reads. Thread-safe. */
 public final class ShareGroupTopics implements AutoCloseable {
+  private static final String CLIENT_ID = "barnabas-share-topics-";
   private static final short VERSION = 0;
   private static final int TIMEOUT_MS = 5_000;
 
@@ -25,7 +27,7 @@ public final class ShareGroupTopics implements AutoCloseable {
   /** Connects at the first request. */
   public ShareGroupTopics(Supplier<ClusterImage> images, InternalClient client) {
     this.images = images;
-    brokers = client.toBrokers("barnabas-share-topics-", PeerLimits.forClients());
+    brokers = client.toBrokers(CLIENT_ID, PeerLimits.forClients());
   }
 
   /** Empty for a group that does not exist. Fails if the coordinator is not available. */
@@ -45,6 +47,14 @@ public final class ShareGroupTopics implements AutoCloseable {
     return brokers
         .send(coordinator, ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, VERSION, request, TIMEOUT_MS)
         .thenApply(response -> topics((DescribeShareGroupOffsetsResponseData) response));
+  }
+
+  /**
+   * Whether a node has sent a request for this purpose. It must see all topics of the group, even
+   * if its principal is not a super user.
+   */
+  static boolean isFromNode(Call call) {
+    return call.clientId().startsWith(CLIENT_ID) && call.access().hasClusterActionUnlogged();
   }
 
   private static Set<String> topics(DescribeShareGroupOffsetsResponseData response) {

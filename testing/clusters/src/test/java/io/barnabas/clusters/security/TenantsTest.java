@@ -246,16 +246,21 @@ class TenantsTest {
         });
   }
 
-  @Test
-  void exposingAGroupsRecordsNeedsReadOnItsTopics() {
+  /** Nodes that are no super users may describe neither the group nor its topic. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void exposingAGroupsRecordsNeedsReadOnItsTopics(boolean areNodesSuperUsers) {
+    Map<String, String> settings = new HashMap<>(AuditTopicTest.SETTINGS);
+    if (!areNodesSuperUsers) {
+      settings.put("super.users", "User:root");
+      settings.put("allow.everyone.if.no.acl.found", "true");
+    }
     SimulatedCluster.run(
         5,
         3,
         true,
-        AuditTopicTest.SETTINGS,
+        settings,
         cluster -> {
-          allowBob(cluster, AclOperation.ALL, ResourceType.GROUP, "*");
-          allowBob(cluster, AclOperation.ALL, ResourceType.TOPIC, "dlq.bob");
           try (TestClient bob = bob(cluster);
               TestClient admin = cluster.peer(1)) {
             var _ = Requests.createTopicOn(admin, "payroll", List.of(1));
@@ -264,6 +269,9 @@ class TenantsTest {
                 admin.call(ApiKeys.FIND_COORDINATOR, 6, lookUp, FindCoordinatorResponseData.class);
             cluster.await(
                 "the group reads the topic", 60_000, () -> startsReading(cluster, "payroll"));
+            allowBob(cluster, AclOperation.ALL, ResourceType.GROUP, "*");
+            allowBob(cluster, AclOperation.ALL, ResourceType.TOPIC, "dlq.bob");
+            allowBob(cluster, AclOperation.DESCRIBE, ResourceType.TOPIC, "payroll");
 
             assertThat(set(bob, TARGET, "dlq.bob")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
             allowBob(cluster, AclOperation.READ, ResourceType.TOPIC, "payroll");
