@@ -79,7 +79,7 @@ class TransactionHandlersTest {
   private static final String TOPIC = "t";
   private static final String OFFSETS = "__consumer_offsets";
   private static final byte COMMITTED = 1;
-  private static final KnownTransactions NONE_KNOWN =
+  private static final KnownTransactions UNKNOWN =
       _ -> CompletableFuture.completedFuture(List.of());
 
   private static void run(DataNode.Body body) {
@@ -170,7 +170,7 @@ class TransactionHandlersTest {
         new WriteTxnMarkersRequestData(
             MessageUtil.toByteBufferAccessor(sent, (short) version), (short) version);
     FakeCall call = new FakeCall(version);
-    new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction, NONE_KNOWN)
+    new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction, UNKNOWN)
         .handle(received, call);
     WriteTxnMarkersResponseData response = call.await(WriteTxnMarkersResponseData.class);
     assertThat(response.markers().getFirst().producerId()).isEqualTo(marker.producerId());
@@ -272,8 +272,7 @@ class TransactionHandlersTest {
               List.of(marker("hung", 4, 1, true), marker(TOPIC, 5, 1, true));
           FakeCall call = new FakeCall(2);
           try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
-            new WriteTxnMarkersHandler(
-                    node.world, node.replicas, groups::endTransaction, NONE_KNOWN)
+            new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction, UNKNOWN)
                 .handle(new WriteTxnMarkersRequestData().setMarkers(markers), call);
           }
           world.disk().heal();
