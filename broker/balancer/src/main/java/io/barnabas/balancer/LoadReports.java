@@ -87,7 +87,7 @@ final class LoadReports implements AutoCloseable {
 
   private Map<TopicPartition, Long> copyBytes(Set<Integer> responding) {
     TieringQuery query = new TieringQuery(Optional.empty());
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     List<CompletableFuture<ApiMessage>> asked =
         responding.stream()
             .sorted()

@@ -69,7 +69,7 @@ final class ModelCluster implements ManagedCluster {
 
   ModelCluster(long seed) {
     random = new Random(seed);
-    image = image.apply(Features.bootstrapping(image));
+    image = image.apply(Features.bootstrapRecords(image));
     balancer = new Balancer(this);
   }
 

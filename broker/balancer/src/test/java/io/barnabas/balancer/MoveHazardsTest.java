@@ -95,7 +95,7 @@ class MoveHazardsTest {
     cluster.apply(RestoredMetadata.records(cluster.image()));
     cluster.start(2, Optional.empty());
     assertThat(partition(0).replicas()).containsExactly(2, 1);
-    assertThat(RestoredMetadata.isWaiting(partition(0))).isTrue();
+    assertThat(RestoredMetadata.isAwaitingComparison(partition(0))).isTrue();
   }
 
   @Test
@@ -128,7 +128,7 @@ class MoveHazardsTest {
     cluster.apply(
         List.of(
             new MetadataRecord.BrokerRegistered(
-                broker.in(directories, List.of()).withoutSpaceIn(directories),
+                broker.withDirectories(directories, List.of()).withFullDirectories(directories),
                 Cause.of(Cause.Type.DISK_FULL, 4))));
     cluster.kill(3);
     cluster.pass(HEAL_AFTER_SECONDS + 20);

@@ -105,13 +105,13 @@ final class MoveRules {
     assertThat(move.to().size()).isGreaterThanOrEqualTo(move.from().size());
     checkFewAreAway(image);
     List<List<Integer>> earlier = orders.computeIfAbsent(id, _ -> new ArrayList<>());
-    assertThat(move.isHealing() || move.isReturn() || !earlier.contains(move.to()))
+    assertThat(move.isHealing() || move.isReturnToPin() || !earlier.contains(move.to()))
         .as("no return in %s", journal)
         .isTrue();
     if (isInformed) {
       earlier.add(move.from());
     }
-    boolean isNeeded = move.isHealing() || move.isReturn() || move.to().size() > move.from().size();
+    boolean isNeeded = move.isHealing() || move.isReturnToPin() || move.to().size() > move.from().size();
     for (int broker : move.added()) {
       assertThat(isNeeded ? null : movedAway.get(new Replica(id, broker)))
           .as("why the replica left that the last of these moves brings back: %s", journal)
@@ -140,14 +140,14 @@ final class MoveRules {
     if (!move.isHealing() && placed.containsKey(id)) {
       assertThat(move.to()).as("%s keeps an operator's placement", move).isEqualTo(placed.get(id));
     }
-    assertThat(move.isHealing() || move.isReturn() || !image.balancer().pinned().containsKey(id))
+    assertThat(move.isHealing() || move.isReturnToPin() || !image.balancer().pinned().containsKey(id))
         .as("%s keeps a pin", move)
         .isTrue();
   }
 
   /** An operator's own placement may survive less than the healed one. */
   private static void checkFailuresSurvived(ClusterImage image, ManagedMove move) {
-    if (move.isHealing() || move.isReturn() || move.to().size() > move.from().size()) {
+    if (move.isHealing() || move.isReturnToPin() || move.to().size() > move.from().size()) {
       return;
     }
     assertThat(racks(image, move.to()))

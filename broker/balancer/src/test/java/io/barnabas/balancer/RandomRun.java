@@ -170,7 +170,7 @@ final class RandomRun {
     TopicImage topic = cluster.image().topicByName("t0").orElseThrow();
     int number = random.nextInt(topic.partitions().size());
     List<Integer> now =
-        Reassignment.wanted(cluster.image().partition(topic.id(), number).orElseThrow());
+        Reassignment.targetReplicas(cluster.image().partition(topic.id(), number).orElseThrow());
     List<Integer> to = running(now.size());
     return new Target(
         new TopicPartition("t0", number), Optional.of(to.size() < now.size() ? now : to));
@@ -191,7 +191,7 @@ final class RandomRun {
       start(++started);
     }
     ask(new BalancerRequest.Resume());
-    for (int broker : cluster.image().balancer().marked(Mark.Kind.MAINTENANCE)) {
+    for (int broker : cluster.image().balancer().nodesMarked(Mark.Kind.MAINTENANCE)) {
       ask(new BalancerRequest.Maintenance(broker, false));
     }
   }
@@ -243,7 +243,7 @@ final class RandomRun {
       }
     });
     if (!balancer.hasMoves()) {
-      assertThat(balancer.marked(Mark.Kind.FILLING)).as("%s", balancer).isSubsetOf(dead);
+      assertThat(balancer.nodesMarked(Mark.Kind.FILLING)).as("%s", balancer).isSubsetOf(dead);
     }
     boolean isOverfull = !cluster.loads(false).overfullBrokers().isEmpty();
     assertThat(!isOverfull || balancer.stall().isPresent()).as("a full disk is named").isTrue();

@@ -132,7 +132,7 @@ class RestraintTest {
     cluster.apply(
         List.of(
             new MetadataRecord.PartitionChanged(
-                id.topicId(), id.partition(), before.led(state), Causes.UNRECORDED)));
+                id.topicId(), id.partition(), before.withLeaderAndIsr(state), Causes.UNRECORDED)));
   }
 
   @Test
@@ -255,7 +255,7 @@ class RestraintTest {
     cluster.submit(new ApplyBalancerRequest(new BalancerRequest.Maintenance(9, true), List.of()));
     cluster.start(4, Optional.empty());
     cluster.pass(30);
-    assertThat(cluster.image().balancer().marked(Mark.Kind.MAINTENANCE)).containsExactly(9);
+    assertThat(cluster.image().balancer().nodesMarked(Mark.Kind.MAINTENANCE)).containsExactly(9);
     assertThat(replicasOn(4)).isEqualTo(6);
     cluster.submit(new UnregisterController(9));
     assertThat(cluster.image().balancer().marks()).isEmpty();

@@ -33,7 +33,7 @@ final class TopicHealth {
   }
 
   static int minIsr(PartitionImage partition, int minInsyncReplicas) {
-    return PartitionImage.enoughInSync(
+    return PartitionImage.effectiveMinIsr(
         minInsyncReplicas, partition.replicas(), partition.addingReplicas());
   }
 

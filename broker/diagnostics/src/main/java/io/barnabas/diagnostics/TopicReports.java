@@ -174,7 +174,7 @@ record TopicReports(
         image.version(),
         total,
         named.map(topic -> sum(image, topic, health, traffic.byTopic())),
-        Json.fitting(
+        Json.prefixThatFits(
             page.stream().map(each -> partition(each, health, offline, reason)).toList(),
             MAX_LIST_BYTES));
   }
@@ -213,7 +213,7 @@ record TopicReports(
     }
     List<Uuid> directories =
         images.get().broker(self).map(BrokerImage::directories).orElse(List.of());
-    if (Elections.isGone(partition.directoryOf(self), directories)) {
+    if (Elections.isDirectoryGone(partition.directoryOf(self), directories)) {
       return Optional.of(RecoveryWait.DIRECTORY_GONE);
     }
     Optional<LogCondition> unserved =

@@ -75,7 +75,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
     Access access = call.access();
     Predicate<String> isVisible = topic -> AccessChecks.showsTopic(access, topic);
     GroupCommand.Client client = Groups.client(call);
-    String uniquePart = NewIds.draw(world.randomness()).toString();
+    String uniquePart = NewIds.generate(world.randomness()).toString();
     CompletableFuture<Submitted> submitted =
         inTurn(
             new Member(request.groupId(), request.memberId()),

@@ -49,7 +49,7 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
 
   @Override
   public void handle(JoinGroupRequestData request, Call call) {
-    Uuid drawn = NewIds.draw(randomness);
+    Uuid drawn = NewIds.generate(randomness);
     GroupCommand.Client client = Groups.client(call);
     GroupCommand.Join join =
         new GroupCommand.Join(

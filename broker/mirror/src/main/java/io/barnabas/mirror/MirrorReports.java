@@ -53,7 +53,7 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
             .filter(topic -> topic.name().compareTo(query.afterTopic()) > 0)
             .toList();
     List<TopicState> page =
-        Json.fitting(
+        Json.prefixThatFits(
             () -> topics.stream().map(topic -> state(image, topic)).iterator(), PAGE_BYTES);
     return new MirrorsReport(
         image.version(), states(image, query, access), page, page.size() < topics.size());
@@ -71,7 +71,7 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
               .reversed());
     }
     List<MirrorPartition> page = all.stream().skip(query.from()).limit(query.limit()).toList();
-    return new MirrorPartitionsQuery.Page(Json.fitting(page, PAGE_BYTES), all.size());
+    return new MirrorPartitionsQuery.Page(Json.prefixThatFits(page, PAGE_BYTES), all.size());
   }
 
   private static Stream<TopicImage> topics(
@@ -114,7 +114,7 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
               each.bytesPerSecond(),
               each.copiesAccess(),
               each.isPaused(),
-              Json.fitting(notes, NOTES_BYTES / mirrors.size())));
+              Json.prefixThatFits(notes, NOTES_BYTES / mirrors.size())));
     }
     return states;
   }

@@ -38,7 +38,7 @@ final class QueueReports implements QueueStats {
 
   private static boolean needsLook(SharePartition partition, World world) {
     long nowMs = world.clock().wallTimeMillis();
-    return partition.report().filter(it -> it.needsLook(nowMs)).isPresent();
+    return partition.report().filter(it -> it.needsAttention(nowMs)).isPresent();
   }
 
   private static boolean hidesSome(List<SharePartition> partitions, Access access) {
@@ -72,7 +72,7 @@ final class QueueReports implements QueueStats {
                   .flatMap(each -> each.report().stream())
                   .filter(each -> AccessChecks.showsTopic(access, each.topic()))
                   .toList();
-          List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
+          List<QueuePartition> fitting = Json.prefixThatFits(all, Query.MAX_REPORT_BYTES / 2);
           return new QueuesReport(
               fitting, fitting.size() < all.size(), hidesSuspects, lacksHeap(query, access));
         });

@@ -104,7 +104,7 @@ public final class ClusterRecovery implements AutoCloseable {
               + " that still has its data; if there is none, add this node to the setting.");
     }
     try {
-      if (!DirectoryIdentity.isIn(world.disk(), directory)) {
+      if (!DirectoryIdentity.existsIn(world.disk(), directory)) {
         throw new StartupException("There is no data of a node in %s.".formatted(directory));
       }
       Closeable lock =
@@ -138,7 +138,7 @@ public final class ClusterRecovery implements AutoCloseable {
                     + " has.")
                 .formatted(directory));
     DirectoryIdentity identity =
-        DirectoryIdentity.look(world.disk(), directory, settings.nodeId(), settings.clusterId())
+        DirectoryIdentity.readAndCheck(world.disk(), directory, settings.nodeId(), settings.clusterId())
             .filter(found -> found.clusterId().isPresent())
             .orElseThrow(() -> nothing);
     LostMajority quorum =

@@ -66,7 +66,7 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
     return settings.cluster().hasQuorum() || image.version() == 0
         ? List.of()
         : List.of(
-            SkippedEpochsAndIds.ofProducers(
+            SkippedEpochsAndIds.skipProducerIdsRecord(
                 image.nextProducerId(), world.clock().wallTimeMillis()));
   }
 

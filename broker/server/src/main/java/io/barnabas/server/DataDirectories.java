@@ -195,7 +195,7 @@ final class DataDirectories {
     }
     for (Map.Entry<Path, DirectoryIdentity> each : identities.entrySet()) {
       try {
-        each.setValue(each.getValue().in(world.disk(), each.getKey(), cluster));
+        each.setValue(each.getValue().joinCluster(world.disk(), each.getKey(), cluster));
       } catch (ForeignDirectoryException e) {
         throw new SettingsException(String.valueOf(e.getMessage()));
       }

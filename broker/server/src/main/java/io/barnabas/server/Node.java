@@ -260,7 +260,7 @@ public final class Node implements AutoCloseable {
         new NodeIdentity(
             nodeId(),
             opened.clusterId(),
-            NewIds.draw(world.randomness()),
+            NewIds.generate(world.randomness()),
             settings.rack(),
             security.endpoints(),
             settings.cluster().interBrokerListener(),

@@ -106,7 +106,7 @@ final class OwnDirectories {
       }
       DirectoryContent content = DirectoryContent.of(disk, path);
       refuseIfKafkas(path, content);
-      DirectoryIdentity.look(disk, path, settings.nodeId(), settings.clusterId())
+      DirectoryIdentity.readAndCheck(disk, path, settings.nodeId(), settings.clusterId())
           .ifPresent(identity -> identities.put(path, identity));
       contents.put(path, content);
     } catch (ForeignDirectoryException e) {

@@ -124,7 +124,7 @@ public final class Quorums implements QuorumFactory {
             identity.clusterId().orElseThrow(),
             SingleNodeQuorum.storedEntries(world, initial));
     if (settings.cluster().hasQuorum()) {
-      var plan = new ExistingData.Plan(image.digest(), StoredMetadata.ofTakeover(image));
+      var plan = new ExistingData.Plan(image.digest(), StoredMetadata.initialStateForTakeover(image));
       ExistingData data =
           existingData(world, settings, identity, false, Set.of()).withTakeoverPlan(plan);
       return openRaftQuorum(world, settings, identity, data, initial);
@@ -167,7 +167,7 @@ public final class Quorums implements QuorumFactory {
   private static void refuseIfStrays(World world, NodeSettings settings)
       throws IOException, StartupException {
     for (Path directory : settings.logDirs()) {
-      if (!DirectoryIdentity.isIn(world.disk(), directory)) {
+      if (!DirectoryIdentity.existsIn(world.disk(), directory)) {
         continue;
       }
       StrayFolders folders = new StrayFolders(world.disk(), directory);
@@ -199,7 +199,7 @@ public final class Quorums implements QuorumFactory {
     Optional<InitialState> standalone =
         wasStandalone
             ? Optional.of(
-                StoredMetadata.ofStandaloneNode(
+                StoredMetadata.initialStateFromStandaloneNode(
                     world,
                     identity.clusterId().orElseThrow(),
                     SingleNodeQuorum.storedEntries(world, path.resolve(STANDALONE_FOLDER))))
@@ -208,7 +208,7 @@ public final class Quorums implements QuorumFactory {
     return new ExistingData(
         standalone,
         stored ->
-            StoredMetadata.perhapsIncomplete(
+            StoredMetadata.initialStateForRebootstrap(
                 world, identity.clusterId().orElseThrow(), stored, givenUp, restored));
   }
 
@@ -304,7 +304,7 @@ public final class Quorums implements QuorumFactory {
             settings.metadataLogDir().resolve(FOLDER),
             settings.nodeId(),
             uuid(identity.directoryId()),
-            () -> uuid(NewIds.draw(world.randomness())),
+            () -> uuid(NewIds.generate(world.randomness())),
             clusterId(settings, identity),
             "",
             told.getPort(),

@@ -200,7 +200,7 @@ public final class StrayRecovery implements AutoCloseable {
 
   private static void lockDirectory(Disk disk, Path directory, List<Closeable> held)
       throws IOException, StartupException {
-    if (!DirectoryIdentity.isIn(disk, directory)) {
+    if (!DirectoryIdentity.existsIn(disk, directory)) {
       throw new StartupException("There is no data of a node in %s.".formatted(directory));
     }
     // Every node creates the lock file at startup, so no node can be running if it is absent.
@@ -287,7 +287,7 @@ public final class StrayRecovery implements AutoCloseable {
       // The metadata is changed last, so that after a crash the recovery is still seen as
       // unfinished.
       for (StrayPlan.Folder each : plan.toPutBack()) {
-        each.in().restoreStray(each.partition(), NewIds.draw(world.randomness()));
+        each.in().restoreStray(each.partition(), NewIds.generate(world.randomness()));
       }
       if (isKafkas) {
         leaveToKafka();
@@ -297,7 +297,7 @@ public final class StrayRecovery implements AutoCloseable {
         best.stored().orElseThrow().installAsCurrentMetadata(disk, metadata);
       }
       if (!plan.topics().isEmpty()) {
-        StoredMetadata.add(world, node, metadata, plan.topics());
+        StoredMetadata.addRecoveredTopics(world, node, metadata, plan.topics());
       }
     } catch (IOException e) {
       throw new StartupException(

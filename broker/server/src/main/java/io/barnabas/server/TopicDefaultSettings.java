@@ -219,7 +219,7 @@ final class TopicDefaultSettings {
    */
   static List<MetadataRecord> ofCluster(NodeSettings settings, ClusterImage image) {
     Values values = settings.values();
-    return ClusterDefaults.atActivation(
+    return ClusterDefaults.recordsAtActivation(
         image,
         values.ifGiven(MIN_INSYNC_REPLICAS).map(String::valueOf),
         values.ifGiven(UNCLEAN_ELECTIONS).map(String::valueOf));

@@ -141,7 +141,7 @@ class ClusterRecoveryTest {
       UUID id = quorum.bootstrapped().join();
       // The second node has no vote yet, so there is no leader.
       quorum.start(new Deaf());
-      identity.in(
+      identity.joinCluster(
           world.disk(),
           directory,
           new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()).toString());

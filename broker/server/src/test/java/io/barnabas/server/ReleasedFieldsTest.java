@@ -99,7 +99,7 @@ class ReleasedFieldsTest {
 
   @Test
   void aQuery() {
-    var carrier = OperationFields.carrying(new SamplesQuery(1, 2));
+    var carrier = OperationFields.toDescribeClusterRequest(new SamplesQuery(1, 2));
 
     assertThat(fields(carrier))
         .isEqualTo(
@@ -121,8 +121,8 @@ class ReleasedFieldsTest {
                 + " 10020:0000000100000002"
                 + " 10021:00000003"
                 + " 10022:00000004");
-    assertThat(UpgradeProgress.in(response)).contains(progress);
-    assertThat(IntendedVoters.in(response)).isEqualTo(voters);
+    assertThat(UpgradeProgress.readFrom(response)).contains(progress);
+    assertThat(IntendedVoters.readFrom(response)).isEqualTo(voters);
   }
 
   @Test

@@ -97,7 +97,7 @@ class ReportTransportTest {
     }
 
     FakeCall send(Query<?> query) {
-      var request = OperationFields.carrying(query);
+      var request = OperationFields.toDescribeClusterRequest(query);
       return send(request);
     }
 
@@ -175,7 +175,7 @@ class ReportTransportTest {
               OperationAcl.DESCRIBE_CLUSTER,
               (_, _) -> new Text("x".repeat(served.incrementAndGet())));
       Fixture fixture = Fixture.of(node, () -> List.of(guarded));
-      var request = OperationFields.carrying(new Repeat(1));
+      var request = OperationFields.toDescribeClusterRequest(new Repeat(1));
       FakeCall denied = new FakeCall(2, "c", (_, _, _) -> false);
 
       fixture.handler().handle(request, denied);

@@ -178,7 +178,7 @@ final class GivenSettings {
     }
     Set<String> known = new TreeSet<>();
     catalog.withKafkaOnly().forEach(setting -> known.add(setting.name()));
-    return SimilarName.noSetting(name, known);
+    return SimilarName.unknownSettingMessage(name, known);
   }
 
   private GivenSetting classifyDeclared(

@@ -101,7 +101,7 @@ public final class TieringFeature implements Feature {
                 showsErrors ? each : each.withReason("The reason needs DESCRIBE on the cluster."))
             .sorted(Comparator.comparing(each -> each.failure().isEmpty()))
             .toList();
-    List<TieredPartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
+    List<TieredPartition> fitting = Json.prefixThatFits(all, Query.MAX_REPORT_BYTES / 2);
     return new TieringReport(storage.isPresent(), fitting, fitting.size() < all.size());
   }
 

@@ -149,7 +149,7 @@ public final class TransactionsFeature implements Feature {
             image ->
                 NewTopicSettings.replicas(settings, TransactionSettings.REPLICATION_FACTOR, image),
             configs,
-            TransactionTopic::isInTheWay));
+            TransactionTopic::existsWithUnsafeSettings));
   }
 
   @Override

@@ -155,7 +155,7 @@ class InitProducerIdHandlerTest {
   @Test
   void aBlockThatWasUnderWayDuringAJumpIsNotUsed() {
     FakeCall call = ask();
-    image = image.apply(List.of(SkippedEpochsAndIds.ofProducers(1_000, 0)));
+    image = image.apply(List.of(SkippedEpochsAndIds.skipProducerIdsRecord(1_000, 0)));
 
     allocate(0, AllocateProducerIds.BLOCK_LENGTH);
     assertThat(call.hasResponded()).isFalse();

@@ -33,25 +33,25 @@ public final class ActiveController {
   private final int nodeId;
   private final String peerListener;
   private final Peers peers;
-  private final Function<ApiMessage, CompletableFuture<? extends ApiMessage>> here;
+  private final Function<ApiMessage, CompletableFuture<? extends ApiMessage>> localHandler;
 
   /**
    * Creates a router for requests to the active controller.
    * @param peerListener the name of the inter-broker listener
    * @param peers the connections to other nodes
-   * @param here handles requests while this node leads the quorum
+   * @param localHandler handles requests while this node leads the quorum
    */
   public ActiveController(
       Controller controller,
       int nodeId,
       String peerListener,
       Peers peers,
-      Function<ApiMessage, CompletableFuture<? extends ApiMessage>> here) {
+      Function<ApiMessage, CompletableFuture<? extends ApiMessage>> localHandler) {
     this.controller = controller;
     this.nodeId = nodeId;
     this.peerListener = peerListener;
     this.peers = peers;
-    this.here = here;
+    this.localHandler = localHandler;
   }
 
   /**
@@ -69,7 +69,7 @@ public final class ActiveController {
     if (leader.getAsInt() == nodeId) {
       return new Destination.Here();
     }
-    return ControllerEndpoints.of(image, leader.getAsInt(), peerListener)
+    return ControllerEndpoints.activeControllerAddress(image, leader.getAsInt(), peerListener)
         .<Destination>map(Destination.There::new)
         .orElseGet(Destination.Unknown::new);
   }
@@ -81,10 +81,10 @@ public final class ActiveController {
    * is known or the request was not sent, and with another {@link java.io.IOException} if the
    * outcome is unknown
    */
-  public CompletableFuture<? extends ApiMessage> ask(ApiMessage request, int timeoutMs) {
+  public CompletableFuture<? extends ApiMessage> send(ApiMessage request, int timeoutMs) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     return switch (destination(controller.leadership(), controller.image(), nodeId, peerListener)) {
-      case Destination.Here() -> here.apply(request);
+      case Destination.Here() -> localHandler.apply(request);
       case Destination.There(InetSocketAddress address) ->
           peers.send(address, api, api.latestVersion(), request, timeoutMs);
       case Destination.Unknown() ->

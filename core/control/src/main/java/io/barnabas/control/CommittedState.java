@@ -27,7 +27,7 @@ final class CommittedState implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedState.class);
 
   /** The outcome of a metadata log entry that this node proposed. */
-  enum Fate {
+  enum ProposalOutcome {
     /** The outcome of the proposed entry is not known yet. */
     OPEN,
     /** The proposed entry was committed. */
@@ -65,7 +65,7 @@ final class CommittedState implements CommitListener {
      *
      * @param isOwn whether this process decided the entry
      */
-    void happened(List<ClusterEvent> events, boolean isOwn);
+    void onEvents(List<ClusterEvent> events, boolean isOwn);
   }
 
   private final Monitor monitor;
@@ -75,7 +75,7 @@ final class CommittedState implements CommitListener {
   private volatile Leadership leadership = Leadership.NONE;
   private volatile Optional<IOException> failure = Optional.empty();
   private volatile Optional<Expected> expected = Optional.empty();
-  private volatile Fate fate = Fate.OPEN;
+  private volatile ProposalOutcome proposalOutcome = ProposalOutcome.OPEN;
 
   CommittedState(Monitor monitor, ClusterImage image) {
     this(monitor, image, (_, _) -> {});
@@ -123,17 +123,17 @@ final class CommittedState implements CommitListener {
   }
 
   /**
-   * Starts tracking an entry that is about to be proposed, so that {@link #fate} reports its
+   * Starts tracking an entry that is about to be proposed, so that {@link #proposalOutcome} reports its
    * outcome.
    */
-  void expect(long index, byte[] entry, List<MetadataRecord> records) {
-    fate = Fate.OPEN;
+  void trackProposal(long index, byte[] entry, List<MetadataRecord> records) {
+    proposalOutcome = ProposalOutcome.OPEN;
     expected = Optional.of(new Expected(index, entry, records));
   }
 
   /** Returns the outcome of the entry that this node proposed last. */
-  Fate fate() {
-    return fate;
+  ProposalOutcome proposalOutcome() {
+    return proposalOutcome;
   }
 
   @Override
@@ -148,9 +148,9 @@ final class CommittedState implements CommitListener {
         throw new IllegalStateException(
             "The snapshot of entry %s is of version %s".formatted(index, loaded.version()));
       }
-      expected.filter(one -> one.index <= index).ifPresent(one -> seen(Fate.UNKNOWN));
+      expected.filter(one -> one.index <= index).ifPresent(one -> recordOutcome(ProposalOutcome.UNKNOWN));
       history = decoded::history;
-      change(loaded);
+      publishImage(loaded);
     } catch (UnreadableMetadataException | IllegalStateException e) {
       failed(e);
     }
@@ -168,7 +168,7 @@ final class CommittedState implements CommitListener {
       }
       MetadataEntry decoded = MetadataEntry.decode(entry);
       ClusterImage changed = decoded.applyTo(image);
-      boolean takenIn = decoded.isOfControllerInCharge(image);
+      boolean takenIn = decoded.isFromCurrentController(image);
       if (!takenIn) {
         LOG.info(
             "Ignored entry {} of the metadata log: its controller, of epoch {}, had been replaced"
@@ -179,21 +179,21 @@ final class CommittedState implements CommitListener {
       }
       Optional<Expected> awaited = expected.filter(one -> one.index == index);
       Optional<Expected> own = awaited.filter(one -> takenIn && Arrays.equals(one.entry, entry));
-      awaited.ifPresent(_ -> seen(own.isPresent() ? Fate.COMMITTED : Fate.LOST));
+      awaited.ifPresent(_ -> recordOutcome(own.isPresent() ? ProposalOutcome.COMMITTED : ProposalOutcome.LOST));
       if (takenIn) {
         List<MetadataRecord> records = own.map(one -> one.records).orElse(decoded.records());
-        change(changed, records, decoded.timeMs(), own.isPresent());
+        publishImage(changed, records, decoded.timeMs(), own.isPresent());
       } else {
-        change(changed);
+        publishImage(changed);
       }
     } catch (UnreadableMetadataException | IllegalStateException e) {
       failed(e);
     }
   }
 
-  private void seen(Fate newFate) {
+  private void recordOutcome(ProposalOutcome newFate) {
     expected = Optional.empty();
-    fate = newFate;
+    proposalOutcome = newFate;
   }
 
   /**
@@ -201,17 +201,17 @@ final class CommittedState implements CommitListener {
    * The image comes first, so that a failover does not wait for its history. A thread that reads
    * the history in between computes the same history itself.
    */
-  private void change(
+  private void publishImage(
       ClusterImage after, List<MetadataRecord> records, long timeMs, boolean isOwn) {
     ClusterImage before = image;
     ClusterHistory earlier = history.get();
     history = () -> earlier.plus(DecisionEvents.of(before, records, timeMs), after);
-    change(after);
+    publishImage(after);
     try {
       DecisionEvents events = DecisionEvents.of(before, records, timeMs);
       ClusterHistory later = earlier.plus(events, after);
       history = () -> later;
-      listener.happened(events.events(), isOwn);
+      listener.onEvents(events.events(), isOwn);
     } catch (RuntimeException e) {
       // Every node would fail at the same entry, and a bug in the history must not stop the
       // cluster.
@@ -220,7 +220,7 @@ final class CommittedState implements CommitListener {
     }
   }
 
-  private void change(ClusterImage newImage) {
+  private void publishImage(ClusterImage newImage) {
     image = newImage;
     wake();
   }

@@ -55,7 +55,7 @@ final class ControlLoop {
    * ended, or after the controller was told to stop. The next epoch's first entry usually reveals
    * the outcome.
    */
-  private static final long LOST_NANOS = 1_000 * MILLISECOND_NANOS;
+  private static final long OUTCOME_WAIT_NANOS = 1_000 * MILLISECOND_NANOS;
 
   /** How long the loop waits for the quorum to confirm that the image is the newest. */
   private static final long CONFIRM_NANOS = 1_000 * MILLISECOND_NANOS;
@@ -85,7 +85,7 @@ final class ControlLoop {
   private long pausedUntilNanos;
 
   /** When the loop noticed that the pending batch's epoch had ended; empty if it has not ended. */
-  private OptionalLong lostNanos = OptionalLong.empty();
+  private OptionalLong epochEndedNanos = OptionalLong.empty();
 
   ControlLoop(
       World world,
@@ -140,10 +140,10 @@ final class ControlLoop {
                 ? 0
                 : decided.requests().stream().filter(each -> each.kind() == kind).count());
     if (isStopping()) {
-      return Optional.of(stopping());
+      return Optional.of(stoppingError());
     } else if (!state.leadership().active()) {
-      return Optional.of(notActive());
-    } else if (withoutResponse >= RequestQueues.MOST) {
+      return Optional.of(notActiveError());
+    } else if (withoutResponse >= RequestQueues.MAX_PENDING) {
       return Optional.of(
           new ThrottlingQuotaExceededException(
               THROTTLE_MS, "Too many changes wait for the controller; try again later."));
@@ -164,15 +164,15 @@ final class ControlLoop {
    * fails all remaining requests.
    */
   void run() {
-    for (Runnable step = nextStep(); step != null; step = nextStep()) {
+    for (Runnable step = awaitNextStep(); step != null; step = awaitNextStep()) {
       step.run();
     }
     PendingBatch left = pending;
     if (left != null) {
-      fail(left, left instanceof PendingWrite ? unknownOutcome() : stopping());
+      fail(left, left instanceof PendingWrite ? unknownOutcomeError() : stoppingError());
     }
-    refuse(request -> true, stopping());
-    listeners.end();
+    failQueuedRequests(request -> true, stoppingError());
+    listeners.failAllWaiters();
     state.failure().ifPresent(onFailure);
   }
 
@@ -180,13 +180,13 @@ final class ControlLoop {
    * Blocks until the loop has work to do, and returns that work. Returns null when the loop must
    * end.
    */
-  private @Nullable Runnable nextStep() {
+  private @Nullable Runnable awaitNextStep() {
     monitor.lock();
     try {
-      while (!isOver()) {
+      while (!shouldExit()) {
         long now = world.clock().nanoTime();
         pausing = pausing && now - pausedUntilNanos < 0;
-        Optional<Runnable> step = step(now);
+        Optional<Runnable> step = dueStep(now);
         if (step.isPresent()) {
           return step.get();
         }
@@ -207,20 +207,20 @@ final class ControlLoop {
    * Returns whether the loop must end, because of a permanent failure or a stop. After a stop, the
    * loop continues while the outcome of an entry in flight can still arrive.
    */
-  private boolean isOver() {
+  private boolean shouldExit() {
     return state.failure().isPresent()
-        || (closedNanos.isPresent() && !mayStillEnd(pending, closedNanos.getAsLong()));
+        || (closedNanos.isPresent() && !mayStillLearnOutcome(pending, closedNanos.getAsLong()));
   }
 
   /**
    * Returns whether a stopping controller should keep waiting for the outcome of the entry in
    * flight. The wait has a time limit, because a hung disk must not keep the node from stopping.
    */
-  private boolean mayStillEnd(@Nullable PendingBatch decided, long sinceNanos) {
+  private boolean mayStillLearnOutcome(@Nullable PendingBatch decided, long sinceNanos) {
     return decided instanceof PendingWrite proposed
-        && !proposed.isUnclear()
+        && !proposed.isOutcomeUnknown()
         && state.leadership().active()
-        && world.clock().nanoTime() - sinceNanos < LOST_NANOS;
+        && world.clock().nanoTime() - sinceNanos < OUTCOME_WAIT_NANOS;
   }
 
   /**
@@ -229,7 +229,7 @@ final class ControlLoop {
    */
   private OptionalLong wakeNanos() {
     LongStream deadlines =
-        Stream.concat(waiting.all(), decided())
+        Stream.concat(waiting.all(), pendingRequests())
             .filter(request -> !request.hasResponded())
             .mapToLong(ControllerRequest::deadlineNanos);
     LongStream due = pausing ? LongStream.of(pausedUntilNanos) : LongStream.empty();
@@ -237,74 +237,74 @@ final class ControlLoop {
         switch (pending) {
           case PendingRead asked -> LongStream.of(asked.decided().beganNanos() + CONFIRM_NANOS);
           case PendingWrite _ ->
-              LongStream.concat(lostNanos.stream(), closedNanos.stream())
-                  .map(since -> since + LOST_NANOS);
+              LongStream.concat(epochEndedNanos.stream(), closedNanos.stream())
+                  .map(since -> since + OUTCOME_WAIT_NANOS);
           case null -> LongStream.empty();
         };
     return LongStream.concat(LongStream.concat(due, given), deadlines).min();
   }
 
-  private Stream<ControllerRequest<?>> decided() {
+  private Stream<ControllerRequest<?>> pendingRequests() {
     PendingBatch decided = pending;
     return decided == null ? Stream.empty() : decided.requests().stream();
   }
 
   /** Returns the next action of the loop, or empty if none is due now. */
-  private Optional<Runnable> step(long nowNanos) {
+  private Optional<Runnable> dueStep(long nowNanos) {
     Leadership now = state.leadership();
-    if (hasNews()) {
-      return Optional.of(this::tell);
+    if (areListenersBehind()) {
+      return Optional.of(this::notifyListeners);
     } else if (!now.active() && !waiting.isEmpty()) {
-      return Optional.of(() -> refuse(request -> true, notActive()));
-    } else if (Stream.concat(waiting.all(), decided()).anyMatch(each -> each.isOverdue(nowNanos))) {
-      return Optional.of(() -> endOverdue(nowNanos));
+      return Optional.of(() -> failQueuedRequests(request -> true, notActiveError()));
+    } else if (Stream.concat(waiting.all(), pendingRequests()).anyMatch(each -> each.isOverdue(nowNanos))) {
+      return Optional.of(() -> failOverdueRequests(nowNanos));
     }
     return switch (pending) {
-      case PendingWrite proposed -> after(proposed, nowNanos);
-      case PendingRead asked -> after(asked, nowNanos);
-      case null -> begin(state.image(), now);
+      case PendingWrite proposed -> stepForPendingBatch(proposed, nowNanos);
+      case PendingRead asked -> stepForPendingBatch(asked, nowNanos);
+      case null -> stepForNewBatch(state.image(), now);
     };
   }
 
-  private boolean hasNews() {
+  private boolean areListenersBehind() {
     return listeners.image().version() != state.image().version()
         || !listeners.leadership().equals(leadership());
   }
 
-  private Optional<Runnable> after(PendingWrite proposed, long nowNanos) {
-    boolean lost = isLost(proposed);
-    boolean shown = state.image().version() > proposed.decided().base();
+  private Optional<Runnable> stepForPendingBatch(PendingWrite proposed, long nowNanos) {
+    boolean lost = hasEpochEnded(proposed);
+    boolean shown = state.image().version() > proposed.decided().baseVersion();
     if (proposed.refusal().isPresent() || (shown && (lost || proposed.hasResponse()))) {
-      return Optional.of(() -> settle(proposed));
+      return Optional.of(() -> completeBatch(proposed));
     } else if (!lost) {
-      return proposed.isUnclear() && !pausing
-          ? Optional.of(() -> propose(proposed.again()))
+      return proposed.isOutcomeUnknown() && !pausing
+          ? Optional.of(() -> propose(proposed.copyForRetry()))
           : Optional.empty();
-    } else if (lostNanos.isEmpty()) {
-      return Optional.of(() -> lostNanos = OptionalLong.of(nowNanos));
+    } else if (epochEndedNanos.isEmpty()) {
+      return Optional.of(() -> epochEndedNanos = OptionalLong.of(nowNanos));
     }
     // If this node leads again, it must propose the next entry itself, so waiting would not reveal
     // the outcome.
-    boolean over = nowNanos - lostNanos.getAsLong() >= LOST_NANOS;
+    boolean over = nowNanos - epochEndedNanos.getAsLong() >= OUTCOME_WAIT_NANOS;
     return over || state.leadership().active()
-        ? Optional.of(() -> giveUp(proposed))
+        ? Optional.of(() -> failWithUnknownOutcome(proposed))
         : Optional.empty();
   }
 
-  private Optional<Runnable> after(PendingRead asked, long nowNanos) {
+  private Optional<Runnable> stepForPendingBatch(PendingRead asked, long nowNanos) {
     boolean over = nowNanos - asked.decided().beganNanos() >= CONFIRM_NANOS;
-    return over || asked.isHeard() || isLost(asked)
-        ? Optional.of(() -> settle(asked))
+    return over || asked.hasResponse() || hasEpochEnded(asked)
+        ? Optional.of(() -> completeBatch(asked))
         : Optional.empty();
   }
 
   /** Returns whether the quorum leadership under which the batch was decided has ended. */
-  private boolean isLost(PendingBatch batch) {
+  private boolean hasEpochEnded(PendingBatch batch) {
     Leadership now = state.leadership();
     return !now.active() || now.epoch() != batch.decided().epoch();
   }
 
-  private Optional<Runnable> begin(ClusterImage image, Leadership now) {
+  private Optional<Runnable> stepForNewBatch(ClusterImage image, Leadership now) {
     if (!now.active() || pausing || closedNanos.isPresent()) {
       return Optional.empty();
     } else if (image.activeController().epoch() < now.epoch()) {
@@ -327,20 +327,20 @@ final class ControlLoop {
   private void activate(ClusterImage image, Leadership now) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new MetadataRecord.ControllerActivated(now.leaderId().orElseThrow(), now.epoch()));
-    records.addAll(Features.bootstrapping(image));
+    records.addAll(Features.bootstrapRecords(image));
     records.addAll(firstRecords.apply(image));
     propose(image, now.epoch(), records, List.of(), () -> {});
   }
 
   private void decide(ClusterImage base, int epoch) {
-    List<ControllerRequest<?>> requests = monitor.locked(waiting::next);
+    List<ControllerRequest<?>> requests = monitor.locked(waiting::peekNextBatch);
     DecisionBatch batch =
         DecisionBatch.decide(
             world, memory, base, requests, MAX_ENTRY_BYTES - MetadataEntry.HEAD_BYTES);
     List<ControllerRequest<?>> decided = requests.subList(0, batch.requests());
     monitor.runLocked(() -> waiting.remove(decided));
     if (batch.records().isEmpty()) {
-      confirm(base.version(), epoch, decided, batch::respond);
+      confirmImageIsNewest(base.version(), epoch, decided, batch::respond);
     } else {
       propose(base, epoch, batch.records(), decided, batch::respond);
     }
@@ -353,21 +353,21 @@ final class ControlLoop {
       List<ControllerRequest<?>> requests,
       Runnable respond) {
     byte[] entry = MetadataEntry.encoded(base, epoch, world.clock().wallTimeMillis(), records);
-    state.expect(base.version() + 1, entry, records);
+    state.trackProposal(base.version() + 1, entry, records);
     long now = world.clock().nanoTime();
     propose(
         new PendingWrite(new Decided(base.version(), epoch, requests, respond, now), entry, false));
   }
 
   private void propose(PendingWrite proposed) {
-    pendingIs(proposed);
+    setPendingBatch(proposed);
     pauseIf(true);
     CompletableFuture<Boolean> _ =
         quorum
-            .propose(proposed.decided().base(), proposed.entry())
+            .propose(proposed.decided().baseVersion(), proposed.entry())
             .whenComplete((taken, failure) -> {
               if (taken != null) {
-                proposed.taken(taken);
+                proposed.accepted(taken);
               } else {
                 proposed.failed(failure);
               }
@@ -375,41 +375,41 @@ final class ControlLoop {
             });
   }
 
-  private void confirm(
+  private void confirmImageIsNewest(
       long base, int epoch, List<ControllerRequest<?>> requests, Runnable respond) {
     long now = world.clock().nanoTime();
     PendingRead asked = new PendingRead(new Decided(base, epoch, requests, respond, now));
-    pendingIs(asked);
+    setPendingBatch(asked);
     CompletableFuture<Long> _ =
         quorum
             .readIndex()
             .whenComplete((version, failure) -> {
-              asked.heard(version == null ? OptionalLong.empty() : OptionalLong.of(version));
+              asked.recordNewestVersion(version == null ? OptionalLong.empty() : OptionalLong.of(version));
               wake();
             });
   }
 
-  private void pendingIs(@Nullable PendingBatch decided) {
+  private void setPendingBatch(@Nullable PendingBatch decided) {
     pending = decided;
-    lostNanos = OptionalLong.empty();
+    epochEndedNanos = OptionalLong.empty();
   }
 
-  private void settle(PendingWrite proposed) {
+  private void completeBatch(PendingWrite proposed) {
     IOException refusal = proposed.refusal().orElse(null);
-    CommittedState.Fate fate = state.fate();
-    boolean hidden = fate == CommittedState.Fate.UNKNOWN;
+    CommittedState.ProposalOutcome fate = state.proposalOutcome();
+    boolean hidden = fate == CommittedState.ProposalOutcome.UNKNOWN;
     boolean committed =
-        fate == CommittedState.Fate.COMMITTED || (hidden && proposed.taken().orElse(false));
-    pendingIs(null);
+        fate == CommittedState.ProposalOutcome.COMMITTED || (hidden && proposed.accepted().orElse(false));
+    setPendingBatch(null);
     pauseIf(refusal != null);
     if (refusal instanceof NotAppendedException) {
       LOG.warn("The cluster metadata could not be changed: {}", refusal.getMessage());
       fail(proposed, new KafkaStorageException(refusal.getMessage(), refusal));
     } else if (refusal == null && committed) {
-      tell();
+      notifyListeners();
       proposed.decided().respond().run();
-    } else if (refusal == null && hidden && !proposed.isNotTaken()) {
-      fail(proposed, unknownOutcome());
+    } else if (refusal == null && hidden && !proposed.isCertainlyNotAccepted()) {
+      fail(proposed, unknownOutcomeError());
     } else {
       putBack(proposed.requests());
     }
@@ -419,19 +419,19 @@ final class ControlLoop {
    * Fails the requests of a proposed entry with "outcome unknown", because the outcome could not be
    * learnt in time.
    */
-  private void giveUp(PendingWrite proposed) {
-    pendingIs(null);
+  private void failWithUnknownOutcome(PendingWrite proposed) {
+    setPendingBatch(null);
     pauseIf(false);
-    fail(proposed, unknownOutcome());
+    fail(proposed, unknownOutcomeError());
   }
 
-  private void settle(PendingRead asked) {
-    pendingIs(null);
-    pauseIf(!asked.holds());
-    if (asked.holds()) {
+  private void completeBatch(PendingRead asked) {
+    setPendingBatch(null);
+    pauseIf(!asked.isConfirmed());
+    if (asked.isConfirmed()) {
       asked.decided().respond().run();
-    } else if (asked.isUnknown() && isLost(asked)) {
-      fail(asked, notActive());
+    } else if (asked.isUnknown() && hasEpochEnded(asked)) {
+      fail(asked, notActiveError());
     } else {
       putBack(asked.requests());
     }
@@ -441,13 +441,13 @@ final class ControlLoop {
     decided.requests().forEach(request -> request.fail(cause));
   }
 
-  private void endOverdue(long nowNanos) {
-    refuse(
+  private void failOverdueRequests(long nowNanos) {
+    failQueuedRequests(
         request -> request.isOverdue(nowNanos),
         new TimeoutException("The request timed out in the controller's queue; nothing changed."));
-    decided()
+    pendingRequests()
         .filter(request -> request.isOverdue(nowNanos))
-        .forEach(request -> request.fail(unknownOutcome()));
+        .forEach(request -> request.fail(unknownOutcomeError()));
   }
 
   private void pauseIf(boolean due) {
@@ -455,16 +455,16 @@ final class ControlLoop {
     pausedUntilNanos = world.clock().nanoTime() + PAUSE_NANOS;
   }
 
-  private void tell() {
-    listeners.tell(state.image(), this::leadership);
+  private void notifyListeners() {
+    listeners.notifyListeners(state.image(), this::leadership);
   }
 
   private void wake() {
     monitor.runLocked(monitor::signalAll);
   }
 
-  private void refuse(Predicate<ControllerRequest<?>> which, ApiException cause) {
-    monitor.locked(() -> waiting.take(which)).forEach(request -> request.fail(cause));
+  private void failQueuedRequests(Predicate<ControllerRequest<?>> which, ApiException cause) {
+    monitor.locked(() -> waiting.removeMatching(which)).forEach(request -> request.fail(cause));
   }
 
   /**
@@ -481,11 +481,11 @@ final class ControlLoop {
     return closedNanos.isPresent() || state.failure().isPresent();
   }
 
-  private NotControllerException stopping() {
+  private NotControllerException stoppingError() {
     return new NotControllerException(whyStopping());
   }
 
-  private TimeoutException unknownOutcome() {
+  private TimeoutException unknownOutcomeError() {
     return new TimeoutException(
         "It is not known whether the change was made. "
             + (isStopping() ? whyStopping() : "Another controller has taken over."));
@@ -498,7 +498,7 @@ final class ControlLoop {
         .orElse("The controller is stopping.");
   }
 
-  private static NotControllerException notActive() {
-    return new NotControllerException("Another node is the active controller, or none.");
+  private static NotControllerException notActiveError() {
+    return new NotControllerException("This node is not the active controller.");
   }
 }

@@ -33,13 +33,13 @@ public final class Controller implements AutoCloseable {
   private static final long MILLISECOND_NANOS = 1_000_000;
 
   /** The time limit of a command that is submitted without a time limit. */
-  private static final int MOST_WAIT_MS = 30_000;
+  private static final int DEFAULT_TIMEOUT_MS = 30_000;
 
   /**
    * The lowest time limit of a command. Shorter limits are raised to it, because a commit takes
    * some time.
    */
-  private static final int LEAST_WAIT_MS = 1_000;
+  private static final int MIN_TIMEOUT_MS = 1_000;
 
   private final World world;
   private final Quorum quorum;
@@ -48,7 +48,7 @@ public final class Controller implements AutoCloseable {
   private final ImageListeners listeners;
   private final ControlLoop loop;
   private final WorldThread thread;
-  private final UpgradeClock upgrade;
+  private final UpgradeClock upgradeClock;
 
   private Controller(
       World world,
@@ -65,7 +65,7 @@ public final class Controller implements AutoCloseable {
     listeners = new ImageListeners(monitor, state.image());
     listeners.onLeadership(new ElectionTimes(world));
     loop = new ControlLoop(world, quorum, monitor, state, first, listeners, onFailure);
-    upgrade = new UpgradeClock(world, this);
+    upgradeClock = new UpgradeClock(world, this);
     thread = world.threads().startPlatform("barnabas-controller", loop::run);
   }
 
@@ -95,7 +95,7 @@ public final class Controller implements AutoCloseable {
      *
      * @throws IOException if the node must not start with this metadata
      */
-    Function<ClusterImage, List<MetadataRecord>> after(ClusterImage replayed) throws IOException;
+    Function<ClusterImage, List<MetadataRecord>> prepareActivationRecords(ClusterImage replayed) throws IOException;
   }
 
   /**
@@ -116,7 +116,7 @@ public final class Controller implements AutoCloseable {
     try {
       quorum.start(state);
       state.checkReplayed(clusterId);
-      first = preparation.after(state.image());
+      first = preparation.prepareActivationRecords(state.image());
     } catch (IOException | RuntimeException e) {
       quorum.close();
       throw e;
@@ -140,7 +140,7 @@ public final class Controller implements AutoCloseable {
    * line.
    */
   public void logEventsFor(int nodeId) {
-    changeLog.follow(nodeId);
+    changeLog.startLoggingForNode(nodeId);
   }
 
   /**
@@ -148,7 +148,7 @@ public final class Controller implements AutoCloseable {
    * the node's heap shares.
    */
   public void countHeapFor(int nodeId, HeapAccount heap) {
-    ImageMemory.countOn(nodeId, heap, this::image);
+    ImageMemory.registerHeapCounters(nodeId, heap, this::image);
   }
 
   /**
@@ -169,7 +169,7 @@ public final class Controller implements AutoCloseable {
 
   /** Submits a command with the default time limit; see {@link #submit(Command, int)}. */
   public <A> CompletableFuture<A> submit(Command<A> command) {
-    return submit(command, MOST_WAIT_MS);
+    return submit(command, DEFAULT_TIMEOUT_MS);
   }
 
   /**
@@ -185,7 +185,7 @@ public final class Controller implements AutoCloseable {
    *     TimeoutException}
    */
   public <A> CompletableFuture<A> submit(Command<A> command, int timeoutMs) {
-    long waitNanos = Math.max(LEAST_WAIT_MS, timeoutMs) * MILLISECOND_NANOS;
+    long waitNanos = Math.max(MIN_TIMEOUT_MS, timeoutMs) * MILLISECOND_NANOS;
     long now = world.clock().nanoTime();
     ControllerRequest<A> request = new ControllerRequest<>(command, now, now + waitNanos);
     loop.add(request);
@@ -259,14 +259,14 @@ public final class Controller implements AutoCloseable {
    * Returns the component that finalizes the cluster's feature level once all nodes run the new
    * release.
    */
-  public UpgradeClock upgrade() {
-    return upgrade;
+  public UpgradeClock upgradeClock() {
+    return upgradeClock;
   }
 
   /** Finishes the entry in flight, refuses waiting requests, stops, and closes the quorum. */
   @Override
   public void close() throws IOException {
-    upgrade.close();
+    upgradeClock.close();
     loop.stop();
     thread.join();
     try {

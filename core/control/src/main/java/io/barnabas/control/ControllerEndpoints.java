@@ -34,13 +34,13 @@ public final class ControllerEndpoints {
    * Returns a placeholder address for a broker. A controller that sends to this address uses a
    * connection that the broker has opened to the controller.
    */
-  public static InetSocketAddress reverse(int broker) {
+  public static InetSocketAddress reverseConnectionAddress(int broker) {
     return InetSocketAddress.createUnresolved(broker + REVERSE_DOMAIN, 1);
   }
 
   /**
    * Returns whether the address is in the domain of the placeholder addresses that stand for {@link
-   * #reverse} connections.
+   * #reverseConnectionAddress} connections.
    */
   public static boolean isReverse(InetSocketAddress address) {
     return address.getHostString().endsWith(REVERSE_DOMAIN);
@@ -65,7 +65,7 @@ public final class ControllerEndpoints {
         .broker(node)
         .flatMap(broker ->
             listener.equals(CONTROLLER_LISTENER)
-                ? Optional.of(reverse(node))
+                ? Optional.of(reverseConnectionAddress(node))
                 : address(broker.endpoints(), listener));
   }
 
@@ -76,7 +76,7 @@ public final class ControllerEndpoints {
    * @param node the ID of the active controller
    * @param listener the name of the inter-broker listener
    */
-  public static Optional<InetSocketAddress> of(ClusterImage image, int node, String listener) {
+  public static Optional<InetSocketAddress> activeControllerAddress(ClusterImage image, int node, String listener) {
     ControllerImage controller = image.controllers().get(node);
     return Optional.ofNullable(controller)
         .flatMap(registered -> address(registered.endpoints(), listener))

@@ -36,14 +36,14 @@ final class ControllerRequest<A> {
   }
 
   Kind kind() {
-    return command.isMembers() ? Kind.MEMBER : Kind.CLIENT;
+    return command.isFromClusterNode() ? Kind.MEMBER : Kind.CLIENT;
   }
 
   /**
    * Returns whether this is an AlterPartition command, by which a partition's leader proposes its
    * ISR. Such a command never causes an unclean election.
    */
-  boolean isOfLeader() {
+  boolean isAlterPartition() {
     return command instanceof AlterPartition;
   }
 

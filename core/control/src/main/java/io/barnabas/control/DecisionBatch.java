@@ -57,7 +57,7 @@ final class DecisionBatch {
       int maxBytes) {
     DecisionBatch batch = new DecisionBatch(world, memory, image, maxBytes);
     for (ControllerRequest<?> request : requests) {
-      if (!batch.take(request)) {
+      if (!batch.tryAddRequest(request)) {
         break;
       }
       batch.requests.add(request);
@@ -69,11 +69,11 @@ final class DecisionBatch {
    * Decides a request and adds its result to this batch. Returns false if its metadata records do
    * not fit, in which case a later batch must decide it again.
    */
-  private boolean take(ControllerRequest<?> request) {
+  private boolean tryAddRequest(ControllerRequest<?> request) {
     try {
       ControllerRequest.Decided decided = request.decide(image, nowMs);
       if (!decided.records().isEmpty()) {
-        int more = encoded(decided.records());
+        int more = encodedSize(decided.records());
         if (more > maxBytes) {
           throw new PolicyViolationException(
               "The request changes too much at once; split it into smaller ones.");
@@ -83,10 +83,10 @@ final class DecisionBatch {
         }
         ClusterImage changed = image.apply(decided.records());
         if (request.kind() == ControllerRequest.Kind.CLIENT) {
-          memory.take(image, decided.records(), changed);
+          memory.chargeGrowth(image, decided.records(), changed);
         }
-        if (!request.isOfLeader()) {
-          uncleanElections += UncleanElections.among(decided.records(), image);
+        if (!request.isAlterPartition()) {
+          uncleanElections += UncleanElections.countIn(decided.records(), image);
         }
         image = changed;
         bytes += more;
@@ -106,7 +106,7 @@ final class DecisionBatch {
     return true;
   }
 
-  private int encoded(List<MetadataRecord> more) {
+  private int encodedSize(List<MetadataRecord> more) {
     return RecordCodec.encode(more, Features.release(image, more)).length;
   }
 

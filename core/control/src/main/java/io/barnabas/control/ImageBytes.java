@@ -94,7 +94,7 @@ final class ImageBytes {
             case MetadataRecord.DelegationTokenChanged _ -> DELEGATION_TOKENS;
             default -> CONFIGS;
           };
-      growth.merge(share, ofSubject(record, after) - ofSubject(record, before), Long::sum);
+      growth.merge(share, ofChangedItem(record, after) - ofChangedItem(record, before), Long::sum);
     }
     return growth;
   }
@@ -103,7 +103,7 @@ final class ImageBytes {
    * Returns the estimated heap bytes that the image uses for the one item (topic, setting, ACL and
    * so on) that the record changes.
    */
-  private static long ofSubject(MetadataRecord record, ClusterImage image) {
+  private static long ofChangedItem(MetadataRecord record, ClusterImage image) {
     SecurityImage security = image.security();
     return switch (record) {
       case MetadataRecord.TopicCreated topic ->

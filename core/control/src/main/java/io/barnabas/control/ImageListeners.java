@@ -22,10 +22,10 @@ final class ImageListeners {
    * The lock that is held during calls to listeners, so that each listener gets all changes in
    * order.
    */
-  private final ReentrantLock telling = new ReentrantLock();
+  private final ReentrantLock notificationLock = new ReentrantLock();
 
-  private final List<Consumer<ClusterImage>> ofImages = new ArrayList<>();
-  private final List<Consumer<Leadership>> ofLeadership = new ArrayList<>();
+  private final List<Consumer<ClusterImage>> imageListeners = new ArrayList<>();
+  private final List<Consumer<Leadership>> leadershipListeners = new ArrayList<>();
 
   private final Monitor monitor;
 
@@ -52,22 +52,22 @@ final class ImageListeners {
   }
 
   void onImage(Consumer<ClusterImage> listener) {
-    telling.lock();
+    notificationLock.lock();
     try {
       listener.accept(image);
-      ofImages.add(listener);
+      imageListeners.add(listener);
     } finally {
-      telling.unlock();
+      notificationLock.unlock();
     }
   }
 
   void onLeadership(Consumer<Leadership> listener) {
-    telling.lock();
+    notificationLock.lock();
     try {
       listener.accept(leadership);
-      ofLeadership.add(listener);
+      leadershipListeners.add(listener);
     } finally {
-      telling.unlock();
+      notificationLock.unlock();
     }
   }
 
@@ -76,20 +76,20 @@ final class ImageListeners {
    * for the image's version. Only one thread at a time may call this.
    * @param newLeadership evaluated after the listeners have the image
    */
-  void tell(ClusterImage newImage, Supplier<Leadership> newLeadership) {
-    telling.lock();
+  void notifyListeners(ClusterImage newImage, Supplier<Leadership> newLeadership) {
+    notificationLock.lock();
     try {
       if (image.version() != newImage.version()) {
-        List.copyOf(ofImages).forEach(listener -> listener.accept(newImage));
+        List.copyOf(imageListeners).forEach(listener -> listener.accept(newImage));
         image = newImage;
       }
       Leadership now = newLeadership.get();
       if (!leadership.equals(now)) {
         leadership = now;
-        List.copyOf(ofLeadership).forEach(listener -> listener.accept(now));
+        List.copyOf(leadershipListeners).forEach(listener -> listener.accept(now));
       }
     } finally {
-      telling.unlock();
+      notificationLock.unlock();
     }
     List<Waiter> ready = new ArrayList<>();
     monitor.lock();
@@ -117,11 +117,11 @@ final class ImageListeners {
     } finally {
       monitor.unlock();
     }
-    return tooLate ? CompletableFuture.failedFuture(stopped()) : reached;
+    return tooLate ? CompletableFuture.failedFuture(stoppedError()) : reached;
   }
 
   /** Fails all current and future waits for a newer image, because the controller has stopped. */
-  void end() {
+  void failAllWaiters() {
     List<Waiter> left;
     monitor.lock();
     try {
@@ -131,10 +131,10 @@ final class ImageListeners {
     } finally {
       monitor.unlock();
     }
-    left.forEach(waiter -> waiter.reached().completeExceptionally(stopped()));
+    left.forEach(waiter -> waiter.reached().completeExceptionally(stoppedError()));
   }
 
-  private static TimeoutException stopped() {
+  private static TimeoutException stoppedError() {
     return new TimeoutException("The controller of this node has stopped.");
   }
 }

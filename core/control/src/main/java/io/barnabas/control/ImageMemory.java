@@ -102,7 +102,7 @@ final class ImageMemory {
    * Makes a node's heap account count the image and the node's replicas, now and whenever the
    * account is recounted.
    */
-  static void countOn(int node, HeapAccount account, Supplier<ClusterImage> images) {
+  static void registerHeapCounters(int node, HeapAccount account, Supplier<ClusterImage> images) {
     for (HeapShare share : SHARES) {
       HeapAllowance allowance = account.of(share);
       Runnable count = () -> allowance.set(ImageBytes.of(share, images.get(), node));
@@ -116,18 +116,18 @@ final class ImageMemory {
    * @throws PolicyViolationException if a heap share has no room for the change
    */
   @SuppressWarnings("ReferenceEquality") // Comparing images by value would cost more than recounting them.
-  void take(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
+  void chargeGrowth(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     refusedAt.values().removeIf(image -> image != before);
     if (!before.activeController().equals(countedUnder)) {
       countedUnder = before.activeController();
       usedBytes.clear();
     }
-    checkQueue(before, records, after);
+    checkMoveQueueSize(before, records, after);
     Map<HeapShare, Long> growth = ImageBytes.growth(before, records, after);
     for (HeapShare share : SHARES) {
       long bytes = growth.getOrDefault(share, 0L);
       if (bytes > 0) {
-        take(share, bytes, before, claim(share, records, bytes));
+        chargeGrowth(share, bytes, before, classifyChange(share, records, bytes));
       }
     }
     refusedAt.clear();
@@ -138,7 +138,7 @@ final class ImageMemory {
    * partitions' heap share. That quarter is available even if the share is full, so that a full
    * cluster can still drain a broker. The balancer limits its own plans.
    */
-  private void checkQueue(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
+  private void checkMoveQueueSize(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     long bytes = ImageBytes.ofMoves(after);
     long limit = heap.apply(PARTITIONS).maxBytes() / 4;
     if (bytes > Math.max(limit, ImageBytes.ofMoves(before))
@@ -155,7 +155,7 @@ final class ImageMemory {
         && changed.move().filter(ManagedMove::isRequested).isPresent();
   }
 
-  private static Claim claim(HeapShare share, List<MetadataRecord> records, long bytes) {
+  private static Claim classifyChange(HeapShare share, List<MetadataRecord> records, long bytes) {
     if (bytes <= INTERNAL_TOPIC_BYTES && createsInternalTopicsOnly(records)) {
       return Claim.INTERNAL_TOPIC;
     }
@@ -173,7 +173,7 @@ final class ImageMemory {
             || changed.resource().type() == ConfigResource.Type.GROUP);
   }
 
-  private void take(HeapShare share, long bytes, ClusterImage before, Claim claim) {
+  private void chargeGrowth(HeapShare share, long bytes, ClusterImage before, Claim claim) {
     HeapAllowance allowance = heap.apply(share);
     if (!usedBytes.containsKey(share)
         || (usedBytes.get(share) + bytes > claim.limitBytes(allowance)

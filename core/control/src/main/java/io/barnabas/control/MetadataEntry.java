@@ -91,12 +91,12 @@ record MetadataEntry(
    * decided it, or a newer controller that this entry activates. Every node ignores all other
    * entries, such as late ones of a former controller.
    */
-  boolean isOfControllerInCharge(ClusterImage image) {
+  boolean isFromCurrentController(ClusterImage image) {
     int inCharge = image.activeController().epoch();
-    return epoch == inCharge || (epoch > inCharge && takesCharge());
+    return epoch == inCharge || (epoch > inCharge && activatesController());
   }
 
-  private boolean takesCharge() {
+  private boolean activatesController() {
     return !records.isEmpty()
         && records.getFirst() instanceof MetadataRecord.ControllerActivated activated
         && activated.epoch() == epoch;
@@ -113,7 +113,7 @@ record MetadataEntry(
     if (version == 0 && image.version() == 0 && comparable && digest != image.digest()) {
       // An empty image has only the cluster ID, so a different digest means a different cluster.
       throw new IllegalStateException(
-          "It is not of the cluster %s, which meta.properties names; put the right file back"
+          "It is not from cluster %s, which meta.properties names; restore the right file"
               .formatted(image.clusterId()));
     }
     if (version != image.version() || (comparable && digest != image.digest())) {
@@ -133,6 +133,6 @@ record MetadataEntry(
               image.version(),
               image.digest()));
     }
-    return image.apply(isOfControllerInCharge(image) ? records : List.of());
+    return image.apply(isFromCurrentController(image) ? records : List.of());
   }
 }

@@ -45,7 +45,7 @@ final class PartitionChanges {
         partition.partitionEpoch(),
         isr,
         partition.leaderRecoveryState() != RECOVERED,
-        IsrCausesField.in(partition));
+        IsrCausesField.readFrom(partition));
   }
 
   static AlterPartitionResponseData toResponse(List<Result> results) {

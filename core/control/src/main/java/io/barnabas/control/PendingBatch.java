@@ -9,14 +9,14 @@ import java.util.List;
 abstract sealed class PendingBatch permits PendingWrite, PendingRead {
   /**
    * A batch of requests that the controller has decided.
-   * @param base the version of the image on which it was decided
+   * @param baseVersion the version of the image on which it was decided
    * @param epoch the quorum's epoch in which it was decided
    * @param requests the requests in order; empty for the entry that activates the controller
    * @param respond completes the responses of the requests
    * @param beganNanos when the batch was first passed to the quorum
    */
   record Decided(
-      long base,
+      long baseVersion,
       int epoch,
       List<ControllerRequest<?>> requests,
       Runnable respond,

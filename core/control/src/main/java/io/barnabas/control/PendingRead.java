@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * unnoticed.
  */
 final class PendingRead extends PendingBatch {
-  private volatile Optional<OptionalLong> heard = Optional.empty();
+  private volatile Optional<OptionalLong> recordNewestVersion = Optional.empty();
 
   PendingRead(Decided decided) {
     super(decided);
@@ -19,12 +19,12 @@ final class PendingRead extends PendingBatch {
    * Records the quorum's response: the newest committed metadata version, or empty if the quorum
    * could not determine it.
    */
-  void heard(OptionalLong version) {
-    heard = Optional.of(version);
+  void recordNewestVersion(OptionalLong version) {
+    recordNewestVersion = Optional.of(version);
   }
 
-  boolean isHeard() {
-    return heard.isPresent();
+  boolean hasResponse() {
+    return recordNewestVersion.isPresent();
   }
 
   /**
@@ -32,14 +32,14 @@ final class PendingRead extends PendingBatch {
    * to or has not responded yet.
    */
   boolean isUnknown() {
-    return heard.filter(OptionalLong::isPresent).isEmpty();
+    return recordNewestVersion.filter(OptionalLong::isPresent).isEmpty();
   }
 
   /**
    * Returns whether the quorum has confirmed that the image on which the batch was decided is still
    * the newest.
    */
-  boolean holds() {
-    return heard.filter(each -> each.equals(OptionalLong.of(decided().base()))).isPresent();
+  boolean isConfirmed() {
+    return recordNewestVersion.filter(each -> each.equals(OptionalLong.of(decided().baseVersion()))).isPresent();
   }
 }

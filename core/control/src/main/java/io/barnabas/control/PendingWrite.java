@@ -13,22 +13,22 @@ final class PendingWrite extends PendingBatch {
    * Whether this is a retry, so that the quorum may already have accepted the entry at an earlier
    * attempt.
    */
-  private final boolean uncertain;
+  private final boolean isRetry;
 
-  private volatile Optional<Boolean> taken = Optional.empty();
+  private volatile Optional<Boolean> accepted = Optional.empty();
   private volatile Optional<IOException> failure = Optional.empty();
 
-  PendingWrite(Decided decided, byte[] entry, boolean uncertain) {
+  PendingWrite(Decided decided, byte[] entry, boolean isRetry) {
     super(decided);
     this.entry = entry;
-    this.uncertain = uncertain;
+    this.isRetry = isRetry;
   }
 
   /**
    * Returns a copy for proposing the same entry again. The entry takes effect at most once, because
    * it applies only to the image version on which it was decided.
    */
-  PendingWrite again() {
+  PendingWrite copyForRetry() {
     return new PendingWrite(decided(), entry, true);
   }
 
@@ -36,8 +36,8 @@ final class PendingWrite extends PendingBatch {
     return entry;
   }
 
-  void taken(boolean newTaken) {
-    taken = Optional.of(newTaken);
+  void accepted(boolean newTaken) {
+    accepted = Optional.of(newTaken);
   }
 
   void failed(Throwable cause) {
@@ -45,16 +45,16 @@ final class PendingWrite extends PendingBatch {
     failure = Optional.of(told instanceof IOException io ? io : new IOException(told));
   }
 
-  Optional<Boolean> taken() {
-    return taken;
+  Optional<Boolean> accepted() {
+    return accepted;
   }
 
   /**
    * Returns whether the quorum has responded that it did not accept the entry, and there was no
    * earlier attempt that it could have accepted.
    */
-  boolean isNotTaken() {
-    return !uncertain && taken.filter(each -> !each).isPresent();
+  boolean isCertainlyNotAccepted() {
+    return !isRetry && accepted.filter(each -> !each).isPresent();
   }
 
   /**
@@ -62,7 +62,7 @@ final class PendingWrite extends PendingBatch {
    * metadata is unchanged.
    */
   Optional<IOException> refusal() {
-    return uncertain ? Optional.empty() : failure.filter(PendingWrite::isRefusal);
+    return isRetry ? Optional.empty() : failure.filter(PendingWrite::isRefusal);
   }
 
   private static boolean isRefusal(IOException cause) {
@@ -73,11 +73,11 @@ final class PendingWrite extends PendingBatch {
    * Returns whether the proposal has failed in a way that leaves its outcome unknown until the next
    * entry is committed.
    */
-  boolean isUnclear() {
+  boolean isOutcomeUnknown() {
     return failure.isPresent() && refusal().isEmpty();
   }
 
   boolean hasResponse() {
-    return taken.isPresent() || failure.isPresent();
+    return accepted.isPresent() || failure.isPresent();
   }
 }

@@ -40,7 +40,7 @@ public final class PreferredLeaders implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PreferredLeaders.class);
 
-  private static final long STILL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MIN_UNCHANGED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * Each recent failure of a broker after its first multiplies by this factor the wait before the
@@ -66,7 +66,7 @@ public final class PreferredLeaders implements AutoCloseable {
   private final WorldThread thread;
 
   // Only the election thread uses the following fields.
-  private Map<Candidate, Long> stillSinceNanos = Map.of();
+  private Map<Candidate, Long> unchangedSinceNanos = Map.of();
   private long scannedVersion = -1;
 
   /**
@@ -85,17 +85,17 @@ public final class PreferredLeaders implements AutoCloseable {
   private void run() {
     while (signal.sleepUnlessClosed(SCAN_NANOS)) {
       if (controller.isActive()) {
-        scan(controller.image());
-        restore(due());
+        scanForCandidates(controller.image());
+        electPreferredLeaders(dueCandidates());
       } else {
-        stillSinceNanos = Map.of();
+        unchangedSinceNanos = Map.of();
         scannedVersion = -1;
         status().markNotDue("");
       }
     }
   }
 
-  private void scan(ClusterImage image) {
+  private void scanForCandidates(ClusterImage image) {
     if (image.version() == scannedVersion) {
       return;
     }
@@ -103,19 +103,19 @@ public final class PreferredLeaders implements AutoCloseable {
     long now = world.clock().nanoTime();
     Map<Candidate, Long> found = new LinkedHashMap<>();
     for (Candidate each : RestorePreferredLeaders.candidatesIn(image)) {
-      found.put(each, stillSinceNanos.getOrDefault(each, now));
+      found.put(each, unchangedSinceNanos.getOrDefault(each, now));
     }
-    stillSinceNanos = found;
+    unchangedSinceNanos = found;
   }
 
-  private List<Candidate> due() {
-    if (stillSinceNanos.isEmpty()) {
+  private List<Candidate> dueCandidates() {
+    if (unchangedSinceNanos.isEmpty()) {
       status().succeeded();
       return List.of();
     }
     Map<Integer, Long> waitsNanos = waitsOfFailedBrokersNanos();
     long now = world.clock().nanoTime();
-    return stillSinceNanos.entrySet().stream()
+    return unchangedSinceNanos.entrySet().stream()
         .filter(each ->
             now - each.getValue()
                 >= waitsNanos.getOrDefault(each.getKey().preferred(), waitNanos(0)))
@@ -127,21 +127,21 @@ public final class PreferredLeaders implements AutoCloseable {
     long sinceMs = world.clock().wallTimeMillis() - Flapping.WINDOW_MS;
     return controller
         .history()
-        .ofNodes()
+        .nodeEvents()
         .map(StoredEvent::event)
         .filter(event -> event.timeMs() >= sinceMs)
         .collect(
             Collectors.groupingBy(
                 ClusterEvent::node,
                 Collectors.collectingAndThen(
-                    Collectors.toList(), events -> waitNanos(failures(events)))));
+                    Collectors.toList(), events -> waitNanos(countFailures(events)))));
   }
 
   /**
    * Counts a broker's failures among its events. Hung disks are counted separately, because a
    * broker with a hung disk is not fenced if it has the only replica of a partition.
    */
-  private static long failures(List<ClusterEvent> events) {
+  private static long countFailures(List<ClusterEvent> events) {
     return Flapping.failures(events, it -> it.kind().name(), it -> it.cause().type().name()).size()
         + events.stream()
             .filter(it -> it.kind() == EventKind.DISK_IMPAIRED)
@@ -150,11 +150,11 @@ public final class PreferredLeaders implements AutoCloseable {
   }
 
   private long waitNanos(long failures) {
-    double nanos = STILL_NANOS * Math.pow(FLAPPING_FACTOR, Math.max(0, failures - 1.0));
+    double nanos = MIN_UNCHANGED_NANOS * Math.pow(FLAPPING_FACTOR, Math.max(0, failures - 1.0));
     return Math.min((long) nanos, maxWaitNanos);
   }
 
-  private void restore(List<Candidate> due) {
+  private void electPreferredLeaders(List<Candidate> due) {
     int elected = 0;
     for (int from = 0; from < due.size() && !signal.isClosed(); from += BATCH_PARTITIONS) {
       List<Candidate> batch = due.subList(from, Math.min(from + BATCH_PARTITIONS, due.size()));
@@ -162,7 +162,7 @@ public final class PreferredLeaders implements AutoCloseable {
       Optional<Integer> count = signal.await(outcome, COMMIT_NANOS);
       if (count.isEmpty()) {
         if (outcome.state() == Future.State.FAILED) {
-          failed(FutureFailures.cause(outcome.exceptionNow()));
+          reportFailure(FutureFailures.cause(outcome.exceptionNow()));
         }
         break;
       }
@@ -175,7 +175,7 @@ public final class PreferredLeaders implements AutoCloseable {
     }
   }
 
-  private void failed(Throwable cause) {
+  private void reportFailure(Throwable cause) {
     if (cause instanceof NotControllerException) {
       return;
     }

@@ -19,13 +19,13 @@ final class RequestQueues {
    * The maximum number of pending requests of each kind (node or client). Further requests are
    * refused.
    */
-  static final int MOST = 1_000;
+  static final int MAX_PENDING = 1_000;
 
   /**
    * The maximum number of client requests in one batch, which bounds how long a node's request
    * waits behind clients.
    */
-  static final int MOST_CLIENTS_AT_ONCE = 100;
+  static final int MAX_CLIENT_REQUESTS_PER_BATCH = 100;
 
   private final Map<ControllerRequest.Kind, Deque<ControllerRequest<?>>> lanes =
       new EnumMap<>(ControllerRequest.Kind.class);
@@ -37,7 +37,7 @@ final class RequestQueues {
     }
   }
 
-  private Deque<ControllerRequest<?>> lane(ControllerRequest.Kind kind) {
+  private Deque<ControllerRequest<?>> queueFor(ControllerRequest.Kind kind) {
     return lanes.getOrDefault(kind, new ArrayDeque<>());
   }
 
@@ -46,34 +46,34 @@ final class RequestQueues {
   }
 
   int count(ControllerRequest.Kind kind) {
-    return lane(kind).size();
+    return queueFor(kind).size();
   }
 
   void add(ControllerRequest<?> request) {
-    lane(request.kind()).add(request);
+    queueFor(request.kind()).add(request);
   }
 
   /**
    * Returns the requests for the next batch, in order. They stay in the queues until {@link
    * #remove} is called.
    */
-  List<ControllerRequest<?>> next() {
-    Deque<ControllerRequest<?>> members = lane(ControllerRequest.Kind.MEMBER);
-    Deque<ControllerRequest<?>> clients = lane(ControllerRequest.Kind.CLIENT);
+  List<ControllerRequest<?>> peekNextBatch() {
+    Deque<ControllerRequest<?>> members = queueFor(ControllerRequest.Kind.MEMBER);
+    Deque<ControllerRequest<?>> clients = queueFor(ControllerRequest.Kind.CLIENT);
     int first = clientFirst ? Math.min(1, clients.size()) : 0;
     List<ControllerRequest<?>> next = new ArrayList<>();
     clients.stream().limit(first).forEach(next::add);
     next.addAll(members);
-    clients.stream().limit(MOST_CLIENTS_AT_ONCE).skip(first).forEach(next::add);
+    clients.stream().limit(MAX_CLIENT_REQUESTS_PER_BATCH).skip(first).forEach(next::add);
     return next;
   }
 
   /**
-   * Removes decided requests from the queues. They must be a prefix of the list that {@link #next}
+   * Removes decided requests from the queues. They must be a prefix of the list that {@link #peekNextBatch}
    * returned.
    */
   void remove(List<ControllerRequest<?>> decided) {
-    decided.forEach(request -> lane(request.kind()).remove());
+    decided.forEach(request -> queueFor(request.kind()).remove());
     boolean passedOver =
         decided.stream().allMatch(each -> each.kind() == ControllerRequest.Kind.MEMBER);
     clientFirst = passedOver && count(ControllerRequest.Kind.CLIENT) > 0;
@@ -81,11 +81,11 @@ final class RequestQueues {
 
   /** Puts requests back at the front of their queues, in the given order. */
   void putBack(List<ControllerRequest<?>> requests) {
-    requests.reversed().forEach(request -> lane(request.kind()).addFirst(request));
+    requests.reversed().forEach(request -> queueFor(request.kind()).addFirst(request));
   }
 
   /** Removes and returns the matching requests. */
-  List<ControllerRequest<?>> take(Predicate<ControllerRequest<?>> which) {
+  List<ControllerRequest<?>> removeMatching(Predicate<ControllerRequest<?>> which) {
     List<ControllerRequest<?>> taken = new ArrayList<>();
     lanes.values().forEach(lane -> lane.stream().filter(which).forEach(taken::add));
     lanes.values().forEach(lane -> lane.removeIf(which));

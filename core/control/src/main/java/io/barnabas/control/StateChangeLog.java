@@ -68,19 +68,19 @@ final class StateChangeLog implements CommittedState.EventListener {
    * Starts logging the events of all nodes and of the given node's replicas, in addition to this
    * controller's own decisions.
    */
-  void follow(int nodeId) {
+  void startLoggingForNode(int nodeId) {
     self = OptionalInt.of(nodeId);
   }
 
   @Override
-  public void happened(List<ClusterEvent> events, boolean isOwn) {
-    List<ClusterEvent> wanted = isOwn ? events : events.stream().filter(this::concerns).toList();
+  public void onEvents(List<ClusterEvent> events, boolean isOwn) {
+    List<ClusterEvent> wanted = isOwn ? events : events.stream().filter(this::concernsThisNode).toList();
     if (!wanted.isEmpty() && monitor.locked(() -> add(wanted))) {
       threads.startVirtual("barnabas-state-change-log", this::run);
     }
   }
 
-  private boolean concerns(ClusterEvent event) {
+  private boolean concernsThisNode(ClusterEvent event) {
     OptionalInt node = self;
     return node.isPresent()
         && (!(event instanceof ClusterEvent.OfPartition each)
@@ -105,10 +105,10 @@ final class StateChangeLog implements CommittedState.EventListener {
   }
 
   private void run() {
-    Optional<Runnable> step = monitor.locked(this::next);
+    Optional<Runnable> step = monitor.locked(this::nextWriteAction);
     while (step.isPresent()) {
       step.get().run();
-      step = monitor.locked(this::next);
+      step = monitor.locked(this::nextWriteAction);
     }
   }
 
@@ -116,7 +116,7 @@ final class StateChangeLog implements CommittedState.EventListener {
    * Returns the action that logs the next waiting events, or empty if none wait and the writer
    * thread must end.
    */
-  private Optional<Runnable> next() {
+  private Optional<Runnable> nextWriteAction() {
     List<ClusterEvent> events = waiting.poll();
     if (events != null) {
       waitingEvents -= events.size();

@@ -52,7 +52,7 @@ public final class StoredMetadata {
    * partitions.
    * @param folder the folder of the metadata log; created if it is missing
    */
-  public static void add(
+  public static void addRecoveredTopics(
       World world, DirectoryIdentity node, Path folder, List<RecoveredTopic> topics)
       throws IOException {
     String clusterId = node.clusterId().orElseThrow();
@@ -66,7 +66,7 @@ public final class StoredMetadata {
         ClusterImage image = state.image();
         long nowMs = world.clock().wallTimeMillis();
         List<MetadataRecord> records = new ArrayList<>(topic.records(image, node.nodeId()));
-        records.add(SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
+        records.add(SkippedEpochsAndIds.skipProducerIdsRecord(image.nextProducerId(), nowMs));
         byte[] entry =
             MetadataEntry.encoded(image, image.activeController().epoch(), nowMs, records);
         quorum.propose(image.version(), entry).join();
@@ -84,7 +84,7 @@ public final class StoredMetadata {
    * unregistered in it and must register again: a standalone node records no registration in its
    * data directories, so a cluster would mistake them for old copies.
    */
-  public static InitialState ofStandaloneNode(World world, String clusterId, StoredEntries stored)
+  public static InitialState initialStateFromStandaloneNode(World world, String clusterId, StoredEntries stored)
       throws IOException {
     MetadataSnapshot replayed = replay(world, clusterId, stored);
     ClusterImage alone = replayed.image();
@@ -106,7 +106,7 @@ public final class StoredMetadata {
    * Returns the initial state of the quorum for a cluster that is taken over from Kafka with this
    * image.
    */
-  public static InitialState ofTakeover(ClusterImage image) {
+  public static InitialState initialStateForTakeover(ClusterImage image) {
     return new InitialState(
         image.version(),
         Math.toIntExact(image.version() + 1),
@@ -119,7 +119,7 @@ public final class StoredMetadata {
    */
   public static void createForTakeover(Disk disk, Path folder, ClusterImage image)
       throws IOException {
-    SingleNodeQuorum.create(disk, folder, ofTakeover(image));
+    SingleNodeQuorum.create(disk, folder, initialStateForTakeover(image));
   }
 
   /**
@@ -129,12 +129,12 @@ public final class StoredMetadata {
    * @param givenUp the nodes that the operator has declared permanently lost
    * @param restored whether the metadata comes from a backup
    */
-  public static InitialState perhapsIncomplete(
+  public static InitialState initialStateForRebootstrap(
       World world, String clusterId, StoredEntries stored, Set<Integer> givenUp, boolean restored)
       throws IOException {
     long nowMs = world.clock().wallTimeMillis();
     MetadataSnapshot later = replay(world, clusterId, stored);
-    later = later.apply(SkippedEpochsAndIds.after(later.image(), nowMs), nowMs);
+    later = later.apply(SkippedEpochsAndIds.skipRecords(later.image(), nowMs), nowMs);
     later = later.apply(RebootstrappedBrokers.records(later.image(), givenUp), nowMs);
     if (restored) {
       later = later.apply(RestoredMetadata.records(later.image()), nowMs);

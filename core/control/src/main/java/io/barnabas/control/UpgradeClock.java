@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class UpgradeClock {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeClock.class);
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long MAX_SILENCE_MS = 10_000;
 
   private final World world;
@@ -65,12 +65,12 @@ public final class UpgradeClock {
     delay = Optional.of(after);
     controller.onImage(
         image -> highestLevel = (short) Math.max(highestLevel, Features.release(image)));
-    alarm.schedule(0, this::look);
+    alarm.schedule(0, this::raiseLevelIfDue);
   }
 
-  private void look() {
+  private void raiseLevelIfDue() {
     ClusterImage image = controller.image();
-    if (isDone(image)) {
+    if (isAtNewestLevel(image)) {
       // If the level is lowered later, only an operator raises it.
       sinceNanos = OptionalLong.empty();
       return;
@@ -84,12 +84,12 @@ public final class UpgradeClock {
     // Limits the delay to Long.MAX_VALUE.
     long delayNanos = TimeUnit.NANOSECONDS.convert(delay.orElseThrow());
     if (!raising && sinceNanos.isPresent() && nowNanos - sinceNanos.getAsLong() >= delayNanos) {
-      raise();
+      submitLevelRaise();
     }
-    alarm.schedule(LOOK_NANOS, this::look);
+    alarm.schedule(CHECK_INTERVAL_NANOS, this::raiseLevelIfDue);
   }
 
-  private static boolean isDone(ClusterImage image) {
+  private static boolean isAtNewestLevel(ClusterImage image) {
     return Features.release(image) >= Features.newestRelease();
   }
 
@@ -99,8 +99,8 @@ public final class UpgradeClock {
    */
   private String obstacle(ClusterImage image) {
     return Features.release(image) < highestLevel
-        ? "An operator has lowered the version, so it does not rise by itself."
-        : UpgradeObstacle.in(image).or(this::silentVoter).orElse("");
+        ? "An operator has lowered the version, so it is not raised automatically."
+        : UpgradeObstacle.find(image).or(this::silentVoter).orElse("");
   }
 
   /**
@@ -126,7 +126,7 @@ public final class UpgradeClock {
         false);
   }
 
-  private void raise() {
+  private void submitLevelRaise() {
     raising = true;
     CompletableFuture<Void> _ =
         controller
@@ -154,8 +154,8 @@ public final class UpgradeClock {
    */
   public UpgradeProgress progress() {
     ClusterImage image = controller.image();
-    String obstacle = isDone(image) ? "" : obstacle(image);
-    OptionalLong since = isDone(image) || !obstacle.isEmpty() ? OptionalLong.empty() : sinceNanos;
+    String obstacle = isAtNewestLevel(image) ? "" : obstacle(image);
+    OptionalLong since = isAtNewestLevel(image) || !obstacle.isEmpty() ? OptionalLong.empty() : sinceNanos;
     return new UpgradeProgress(
         Features.release(image),
         Features.newestRelease(),

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class CommittedStateTest {
   @Test
-  void whatIsDecidedInAnotherEpochThanThatOfTheControllerInChargeChangesNothing() {
+  void anEntryFromAnotherEpochThanTheActiveControllersChangesNothing() {
     CommittedState state =
         new CommittedState(
             RealWorld.create().threads().newMonitor(), ClusterImage.empty("cluster"));
@@ -27,22 +27,22 @@ class CommittedStateTest {
     for (int epoch : new int[] {3, 4, 6}) {
       ClusterImage before = state.image();
       byte[] entry = MetadataEntry.encoded(before, epoch, 0, List.of(late));
-      state.expect(before.version() + 1, entry, List.of());
+      state.trackProposal(before.version() + 1, entry, List.of());
       state.committed(before.version() + 1, entry);
       assertThat(state.image().version()).isEqualTo(before.version() + 1);
       assertThat(state.image().digest()).isEqualTo(before.digest());
-      assertThat(state.fate()).isEqualTo(CommittedState.Fate.LOST);
+      assertThat(state.proposalOutcome()).isEqualTo(CommittedState.ProposalOutcome.LOST);
     }
     byte[] entry = MetadataEntry.encoded(state.image(), 5, 0, List.of(late));
-    state.expect(6, entry, List.of());
+    state.trackProposal(6, entry, List.of());
     state.committed(6, entry);
     assertThat(state.image().nextProducerId()).isEqualTo(500);
-    assertThat(state.fate()).isEqualTo(CommittedState.Fate.COMMITTED);
+    assertThat(state.proposalOutcome()).isEqualTo(CommittedState.ProposalOutcome.COMMITTED);
     assertThat(state.failure()).isEmpty();
   }
 
   @Test
-  void whatHasFailedGivesNoSnapshotThatWouldTakeTheEntrysPlace() {
+  void noSnapshotIsTakenAfterAnEntryCouldNotBeApplied() {
     CommittedState state =
         new CommittedState(
             RealWorld.create().threads().newMonitor(), ClusterImage.empty("cluster"));

@@ -38,7 +38,7 @@ class ControllerMutationsTest {
             "eligible while records are acknowledged",
             Mutation.replace(
                 PartitionChange.class,
-                "PartitionImage.enoughInSync(minimum, replicas, adding)",
+                "PartitionImage.effectiveMinIsr(minimum, replicas, adding)",
                 "Integer.MAX_VALUE")),
         rule(
             "Each change of the leader begins a new leader epoch",
@@ -55,19 +55,19 @@ class ControllerMutationsTest {
         rule(
             "A change is answered only if it was committed",
             "were not committed together",
-            Mutation.replace(ControlLoop.class, "state.fate()", "CommittedState.Fate.COMMITTED")),
+            Mutation.replace(ControlLoop.class, "state.proposalOutcome()", "CommittedState.ProposalOutcome.COMMITTED")),
         new SafetyRule(
             "An answer is as new as everything that was answered before",
             ReplacedControllerSimulationTest.class,
             seed -> true,
             "said .* after",
-            Mutation.replaceBody(PendingRead.class, "holds", "return true;")),
+            Mutation.replaceBody(PendingRead.class, "isConfirmed", "return true;")),
         SafetyRule.ofTest(
             "An entry of a replaced controller changes nothing",
             CommittedStateTest.class,
-            "whatIsDecidedInAnotherEpochThanThatOfTheControllerInChargeChangesNothing",
+            "anEntryFromAnotherEpochThanTheActiveControllersChangesNothing",
             "expected: -?\\d+L\\s+but was",
-            Mutation.replaceBody(MetadataEntry.class, "isOfControllerInCharge", "return true;")));
+            Mutation.replaceBody(MetadataEntry.class, "isFromCurrentController", "return true;")));
   }
 
   private static SafetyRule rule(String text, String signs, Mutation bug) {

@@ -175,7 +175,7 @@ class ControllerTest {
   }
 
   @Test
-  void whatASnapshotMayHoldIsNotDecidedAgain() {
+  void aCommandThatASnapshotMayContainIsNotDecidedAgain() {
     control(
         1,
         (world, quorum, controller) -> {
@@ -193,19 +193,19 @@ class ControllerTest {
         1,
         (world, quorum, controller) -> {
           controller.onImage(image -> world.threads().sleep(1_000_000_000L));
-          for (int i = 0; i < RequestQueues.MOST; i++) {
+          for (int i = 0; i < RequestQueues.MAX_PENDING; i++) {
             CompletableFuture<Long> _ = controller.submit(COUNT);
           }
           assertThatThrownBy(controller.submit(COUNT)::join)
               .hasCauseInstanceOf(ThrottlingQuotaExceededException.class);
           assertThat(controller.submit(new OfMember()).join())
-              .isLessThanOrEqualTo(2 * RequestQueues.MOST_CLIENTS_AT_ONCE);
+              .isLessThanOrEqualTo(2 * RequestQueues.MAX_CLIENT_REQUESTS_PER_BATCH);
         });
   }
 
   private record OfMember() implements Command<Long> {
     @Override
-    public boolean isMembers() {
+    public boolean isFromClusterNode() {
       return true;
     }
 
@@ -216,7 +216,7 @@ class ControllerTest {
   }
 
   @Test
-  void whatIsNotBegunInTimeNeverIs() {
+  void aCommandThatTimesOutInTheQueueIsNeverDecided() {
     control(
         1,
         (world, quorum, controller) -> {
@@ -297,13 +297,13 @@ class ControllerTest {
         (world, quorum, controller) -> {
           controller.onImage(image -> world.threads().sleep(1_000_000_000L));
           List<CompletableFuture<Long>> responses = new ArrayList<>();
-          for (int i = 0; i < RequestQueues.MOST; i++) {
+          for (int i = 0; i < RequestQueues.MAX_PENDING; i++) {
             responses.add(controller.submit(COUNT));
           }
           assertThatThrownBy(controller.submit(COUNT)::join)
               .hasCauseInstanceOf(ThrottlingQuotaExceededException.class);
           responses.forEach(CompletableFuture::join);
-          assertThat(controller.submit(COUNT).join()).isEqualTo(RequestQueues.MOST);
+          assertThat(controller.submit(COUNT).join()).isEqualTo(RequestQueues.MAX_PENDING);
         });
   }
 
@@ -375,7 +375,7 @@ class ControllerTest {
 
   /** Another release may compute digests in another way. */
   @Test
-  void aDigestOfAnotherFormatSaysNothing() {
+  void aDigestOfAnotherFormatIsNotCompared() {
     control(
         1,
         (world, quorum, controller) -> {

@@ -208,7 +208,7 @@ class ControllersTest {
    * nodes have the same image.
    */
   @Test
-  void whatOneSaysHoldsForAllWhateverHappens() {
+  void acknowledgedChangesSurviveAllFaultsOnEveryController() {
     int unknown = 0;
     int acknowledged = 0;
     for (long seed : Seeds.atLeast(25)) {
@@ -275,7 +275,7 @@ class ControllersTest {
   }
 
   @Test
-  void oneThatIsCutOffRefusesAsSoonAsItKnowsAndKeepsNobodyWaiting() {
+  void anIsolatedControllerFailsItsRequestsPromptly() {
     simulate(
         3,
         SimulatedQuorumOptions.defaults(),

@@ -117,7 +117,7 @@ final class ImageInvariants {
     require(
         !partition.trust().mayHaveOlderFiles()
             || (partition.leader() == PartitionImage.NO_LEADER && partition.elr().isEmpty()),
-        "doubt",
+        "a leader or an ELR despite older files",
         topic,
         partition);
     require(partition.elr().stream().noneMatch(isr::contains), "elr in isr", topic, partition);

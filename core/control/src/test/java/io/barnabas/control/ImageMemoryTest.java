@@ -60,7 +60,7 @@ class ImageMemoryTest {
 
   private void change(List<MetadataRecord> records) {
     ClusterImage after = image.apply(records);
-    memory.take(image, records, after);
+    memory.chargeGrowth(image, records, after);
     image = after;
   }
 
@@ -168,7 +168,7 @@ class ImageMemoryTest {
   void everyNodeCountsItsOwnReplicasAndNoticesDeletions() {
     image = image.apply(topic("a", 100, OTHER_BROKER));
     HeapAccount account = Heaps.with(ControlDeclarations.PARTITIONS, 100_000);
-    ImageMemory.countOn(OTHER_BROKER, account, () -> image);
+    ImageMemory.registerHeapCounters(OTHER_BROKER, account, () -> image);
     assertThat(account.of(ControlDeclarations.PARTITIONS).usedBytes()).isGreaterThan(100 * 4_500);
 
     image = image.apply(List.of(new MetadataRecord.TopicDeleted(id("a"))));

@@ -60,11 +60,11 @@ class StateChangeLogTest {
   @Test
   void aReplayIsNotLoggedAndLaterOnlyWhatConcernsTheNode() {
     run(() -> {
-      log.happened(List.of(FENCED), false);
-      log.follow(3);
-      log.happened(shrinks(1), false);
-      log.happened(List.of(FENCED), false);
-      log.happened(shrinks(1), true);
+      log.onEvents(List.of(FENCED), false);
+      log.startLoggingForNode(3);
+      log.onEvents(shrinks(1), false);
+      log.onEvents(List.of(FENCED), false);
+      log.onEvents(shrinks(1), true);
     });
     assertThat(lines)
         .containsExactly(
@@ -74,7 +74,7 @@ class StateChangeLogTest {
 
   @Test
   void aMassChangeNamesEveryPartitionInFewLines() {
-    run(() -> log.happened(shrinks(10_000), true));
+    run(() -> log.onEvents(shrinks(10_000), true));
     assertThat(lines)
         .hasSizeLessThan(50)
         .allMatch(line -> line.length() < 2 * StateChangeLog.NAMES_CHARACTERS)
@@ -84,8 +84,8 @@ class StateChangeLogTest {
   }
 
   @Test
-  void whatOutrunsTheOutputIsCounted() {
-    run(() -> log.happened(shrinks(StateChangeLog.MAX_WAITING + 7), true));
+  void eventsThatOverflowTheQueueAreCounted() {
+    run(() -> log.onEvents(shrinks(StateChangeLog.MAX_WAITING + 7), true));
     assertThat(lines.getLast()).startsWith("7 more events came too fast to be logged");
   }
 }

@@ -22,7 +22,7 @@ class StoredMetadataTest {
 
   /** Two of three nodes died at once, so the third node's metadata has them as alive. */
   @Test
-  void inAClusterThatIsRebootstrappedNobodyPassesForAlive() throws Exception {
+  void aRebootstrapFencesAllBrokers() throws Exception {
     List<MetadataRecord> records = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       records.add(
@@ -34,7 +34,7 @@ class StoredMetadataTest {
     records.add(new MetadataRecord.PartitionAdded(TOPIC, 0, new PartitionImage(all, all, 2, 5, 7)));
     ClusterImage image = ClusterImage.empty("cluster").apply(records);
     InitialState origin =
-        StoredMetadata.perhapsIncomplete(
+        StoredMetadata.initialStateForRebootstrap(
             RealWorld.create(),
             "cluster",
             listener -> listener.loadSnapshot(image.version(), ImageCodec.encode(image)),

@@ -98,10 +98,10 @@ class UpgradeClockTest {
       List<MetadataRecord.FeatureRange> first =
           List.of(new MetadataRecord.FeatureRange("metadata.version", (short) 33, (short) 33));
       controller.submit(all(broker(1, first))).join();
-      UpgradeClock upgrade = controller.upgrade();
+      UpgradeClock upgrade = controller.upgradeClock();
       upgrade.start(DELAY);
       pass(world, DELAY.plus(LOOK));
-      assertThat(upgrade.progress()).isEqualTo(waits("Broker 2 runs an older one."));
+      assertThat(upgrade.progress()).isEqualTo(waits("Broker 2 runs an older release."));
       controller.submit(all(broker(2, Features.supported()))).join();
       pass(world, LOOK.multipliedBy(2));
       assertThat(upgrade.progress().leftMs().orElseThrow())
@@ -117,7 +117,7 @@ class UpgradeClockTest {
   @Test
   void theDelayBeginsAgainAfterABrokerWasFenced() {
     run((world, controller) -> {
-      UpgradeClock upgrade = controller.upgrade();
+      UpgradeClock upgrade = controller.upgradeClock();
       controller.submit(all(broker(1, Features.supported()))).join();
       upgrade.start(DELAY);
       pass(world, DELAY.dividedBy(2));
@@ -146,7 +146,7 @@ class UpgradeClockTest {
           return quorum;
         },
         (world, controller) -> {
-          UpgradeClock upgrade = controller.upgrade();
+          UpgradeClock upgrade = controller.upgradeClock();
           upgrade.start(DELAY);
           pass(world, DELAY.dividedBy(2));
           stoppedAtMs.set(world.clock().wallTimeMillis());
@@ -163,29 +163,29 @@ class UpgradeClockTest {
   @Test
   void aLevelThatAnOperatorHasLoweredStays() {
     run((world, controller) -> {
-      UpgradeClock upgrade = controller.upgrade();
+      UpgradeClock upgrade = controller.upgradeClock();
       upgrade.start(Duration.ofMinutes(1));
       pass(world, Duration.ofMinutes(2));
       assertThat(upgrade.progress().level()).isEqualTo(NEW);
       controller.submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD))).join();
       pass(world, Duration.ofMinutes(3));
       assertThat(upgrade.progress())
-          .isEqualTo(waits("An operator has lowered the version, so it does not rise by itself."));
+          .isEqualTo(waits("An operator has lowered the version, so it is not raised automatically."));
     });
   }
 
   @Test
   void theShortestAndTheLongestDelayAreSafe() {
     run((world, controller) -> {
-      controller.upgrade().start(Duration.ofMillis(Long.MAX_VALUE));
+      controller.upgradeClock().start(Duration.ofMillis(Long.MAX_VALUE));
       pass(world, DELAY);
-      assertThat(controller.upgrade().progress().level()).isEqualTo(OLD);
-      assertThat(controller.upgrade().progress().leftMs().orElseThrow()).isPositive();
+      assertThat(controller.upgradeClock().progress().level()).isEqualTo(OLD);
+      assertThat(controller.upgradeClock().progress().leftMs().orElseThrow()).isPositive();
     });
     run((world, controller) -> {
-      controller.upgrade().start(Duration.ZERO);
+      controller.upgradeClock().start(Duration.ZERO);
       pass(world, LOOK.multipliedBy(2));
-      assertThat(controller.upgrade().progress().level()).isEqualTo(NEW);
+      assertThat(controller.upgradeClock().progress().level()).isEqualTo(NEW);
     });
   }
 }

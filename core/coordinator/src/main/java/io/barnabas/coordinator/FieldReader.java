@@ -51,11 +51,11 @@ public final class FieldReader {
 
   /** Reads a string, and throws if it is null. */
   public String string() {
-    return optional().orElseThrow(() -> new IllegalArgumentException("a string is missing"));
+    return nullableString().orElseThrow(() -> new IllegalArgumentException("a string is missing"));
   }
 
   /** Reads a nullable string; empty if it is null. */
-  public Optional<String> optional() {
+  public Optional<String> nullableString() {
     int length = compact ? length(0) : in.readShort();
     return length < 0 ? Optional.empty() : Optional.of(in.readString(length));
   }
@@ -73,7 +73,7 @@ public final class FieldReader {
    * Reads the length of an array, which is the number of elements that follow; 0 if the array is
    * null.
    */
-  public int countIfAny() {
+  public int nullableArrayLength() {
     int count = compact ? length(0) : in.readInt();
     if (count > in.remaining()) {
       throw new IllegalArgumentException("not a number of elements: " + count);
@@ -91,7 +91,7 @@ public final class FieldReader {
 
   /** Reads an array of 32-bit integers; the list is empty if the array is null. */
   public List<Integer> ints() {
-    return IntStream.range(0, countIfAny()).mapToObj(_ -> int32()).toList();
+    return IntStream.range(0, nullableArrayLength()).mapToObj(_ -> int32()).toList();
   }
 
   /** Passes each tagged field to the reader. Only the compact encoding has tagged fields. */

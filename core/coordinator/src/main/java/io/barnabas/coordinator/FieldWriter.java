@@ -46,7 +46,7 @@ public final class FieldWriter {
   }
 
   /** Writes a nullable string with a 16-bit length prefix, which is -1 for an empty Optional. */
-  public FieldWriter optional(Optional<String> value) {
+  public FieldWriter nullableString(Optional<String> value) {
     return value.map(this::string).orElseGet(() -> int16(-1));
   }
 
@@ -79,7 +79,7 @@ public final class FieldWriter {
    * Writes a nullable string of any length in the compact encoding. An empty Optional is written as
    * null.
    */
-  public FieldWriter compactOptional(Optional<String> value) {
+  public FieldWriter compactNullableString(Optional<String> value) {
     return value.map(this::compactString).orElseGet(() -> varint(0));
   }
 

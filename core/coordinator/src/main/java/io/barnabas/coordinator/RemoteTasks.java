@@ -16,7 +16,7 @@ public interface RemoteTasks<S, C, T> {
    * Returns the tasks that a replicated state requires. This is called for each new state, so the
    * state should store the set, and return the same object while it is unchanged.
    */
-  Set<T> due(S state);
+  Set<T> dueTasks(S state);
 
   /**
    * Returns how many tasks of one partition may run at once. A task counts as running until the
@@ -35,7 +35,7 @@ public interface RemoteTasks<S, C, T> {
    * response
    * @throws org.apache.kafka.common.errors.ApiException if the task fails and should be retried
    */
-  C carryOut(T task, int leaderEpoch);
+  C execute(T task, int leaderEpoch);
 
   /**
    * Returns an implementation that never has tasks, for a state machine that needs no work on other
@@ -44,12 +44,12 @@ public interface RemoteTasks<S, C, T> {
   static <S, C> RemoteTasks<S, C, Void> none() {
     return new RemoteTasks<>() {
       @Override
-      public Set<Void> due(S state) {
+      public Set<Void> dueTasks(S state) {
         return Set.of();
       }
 
       @Override
-      public C carryOut(Void task, int leaderEpoch) {
+      public C execute(Void task, int leaderEpoch) {
         throw new IllegalStateException("there are no tasks");
       }
     };

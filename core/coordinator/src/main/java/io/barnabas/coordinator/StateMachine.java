@@ -32,7 +32,7 @@ public interface StateMachine<S, C, T> {
    * is last in the log must win for each key, not the record whose transaction ends last.
    * @param producer the transaction's producer; its epoch may be higher than that of the records
    */
-  S ended(S state, Producer producer, boolean commits);
+  S onTransactionEnded(S state, Producer producer, boolean commits);
 
   /**
    * Returns the first decision after all records are replayed, which mainly sets the timers. It
@@ -40,7 +40,7 @@ public interface StateMachine<S, C, T> {
    * @param image the cluster metadata, at least as new as any image with which the records were
    * decided
    */
-  CoordinatorDecision<S, T> loaded(S state, ClusterImage image, long nowMs);
+  CoordinatorDecision<S, T> onLoaded(S state, ClusterImage image, long nowMs);
 
   /**
    * Decides a command. This decision or a later one must respond to it exactly once, with an {@link
@@ -56,13 +56,13 @@ public interface StateMachine<S, C, T> {
    * must have no records, because the log could refuse them. It can set a timer to write them,
    * which is retried until they are appended.
    */
-  CoordinatorDecision<S, T> deleted(S state, Set<NamedTopic> topics, long nowMs);
+  CoordinatorDecision<S, T> onTopicsDeleted(S state, Set<NamedTopic> topics, long nowMs);
 
   /**
    * Returns the decision that reacts to an expired timer. The timer is removed unless the decision
    * sets it again.
    */
-  CoordinatorDecision<S, T> expired(S state, T timer, long nowMs);
+  CoordinatorDecision<S, T> onTimerExpired(S state, T timer, long nowMs);
 
   /** Returns an upper estimate of the heap bytes that a state takes. */
   long bytes(S state);

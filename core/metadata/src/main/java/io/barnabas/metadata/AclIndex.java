@@ -37,7 +37,7 @@ public record AclIndex(
     PMap<Uuid, AclBinding> before = rules.get(key);
     PMap<Uuid, AclBinding> after = (before == null ? NONE : before).plus(id, rule);
     return new AclIndex(
-        rules.plus(key, after), counted(patterns, rule.pattern(), 1), lengths(rule, 1));
+        rules.plus(key, after), withCountAdjusted(patterns, rule.pattern(), 1), adjustedPrefixLengths(rule, 1));
   }
 
   AclIndex minus(Uuid id, AclBinding rule) {
@@ -46,17 +46,17 @@ public record AclIndex(
     PMap<Uuid, AclBinding> after = (before == null ? NONE : before).minus(id);
     return new AclIndex(
         after.isEmpty() ? rules.minus(key) : rules.plus(key, after),
-        counted(patterns, rule.pattern(), -1),
-        lengths(rule, -1));
+        withCountAdjusted(patterns, rule.pattern(), -1),
+        adjustedPrefixLengths(rule, -1));
   }
 
-  private static <K> PMap<K, Integer> counted(PMap<K, Integer> counts, K key, int by) {
+  private static <K> PMap<K, Integer> withCountAdjusted(PMap<K, Integer> counts, K key, int by) {
     Integer before = counts.get(key);
     int after = (before == null ? 0 : before) + by;
     return after == 0 ? counts.minus(key) : counts.plus(key, after);
   }
 
-  private PMap<ResourceType, PMap<Integer, Integer>> lengths(AclBinding rule, int by) {
+  private PMap<ResourceType, PMap<Integer, Integer>> adjustedPrefixLengths(AclBinding rule, int by) {
     ResourcePattern pattern = rule.pattern();
     if (pattern.patternType() != PatternType.PREFIXED) {
       return prefixLengths;
@@ -64,7 +64,7 @@ public record AclIndex(
     PMap<Integer, Integer> before = prefixLengths.get(pattern.resourceType());
     PMap<Integer, Integer> none = HashTreePMap.empty();
     PMap<Integer, Integer> after =
-        counted(before == null ? none : before, pattern.name().length(), by);
+        withCountAdjusted(before == null ? none : before, pattern.name().length(), by);
     return after.isEmpty()
         ? prefixLengths.minus(pattern.resourceType())
         : prefixLengths.plus(pattern.resourceType(), after);

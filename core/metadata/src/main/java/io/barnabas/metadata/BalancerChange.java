@@ -47,7 +47,7 @@ public sealed interface BalancerChange {
    * Returns the change that removes a partition's move, because the move has ended or will not
    * begin.
    */
-  static BalancerChange dropped(PartitionId id) {
+  static BalancerChange moveRemoved(PartitionId id) {
     return new MoveChanged(id, Optional.empty());
   }
 
@@ -59,13 +59,13 @@ public sealed interface BalancerChange {
    * Returns whether this change may be written only from feature level {@link
    * ReleaseLevels#BALANCER_MEMORY} on, because older nodes cannot read it.
    */
-  default boolean needsMemory() {
+  default boolean needsBalancerMemoryLevel() {
     return switch (this) {
       case Displaced _, VoterSilent _ -> true;
       case Marked(Mark mark, _) ->
           mark.kind() == Mark.Kind.VOTER_DUE || mark.kind() == Mark.Kind.VOTER_INTERIM;
       case MoveChanged(_, Optional<ManagedMove> move) ->
-          move.filter(ManagedMove::isReturn).isPresent();
+          move.filter(ManagedMove::isReturnToPin).isPresent();
       case Pinned _, Stalled _ -> false;
     };
   }

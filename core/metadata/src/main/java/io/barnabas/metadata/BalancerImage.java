@@ -117,7 +117,7 @@ public record BalancerImage(
   }
 
   /** Returns the IDs of the nodes that have a mark of this kind, in ascending order. */
-  public List<Integer> marked(Mark.Kind kind) {
+  public List<Integer> nodesMarked(Mark.Kind kind) {
     return marks.stream().filter(mark -> mark.kind() == kind).map(Mark::node).toList();
   }
 
@@ -138,7 +138,7 @@ public record BalancerImage(
    * Returns the metadata record that sets or clears a mark, or no record if the mark is already in
    * that state.
    */
-  public Stream<MetadataRecord> marking(Mark mark, boolean isSet) {
+  public Stream<MetadataRecord> recordsToSetMark(Mark mark, boolean isSet) {
     return marks.contains(mark) == isSet
         ? Stream.empty()
         : Stream.of(new BalancerChange.Marked(mark, isSet).record());
@@ -148,7 +148,7 @@ public record BalancerImage(
    * Returns the metadata record that pins a partition to its current replicas or unpins it, or no
    * record if nothing would change.
    */
-  public Stream<MetadataRecord> pinning(PartitionId id, boolean isPinned) {
+  public Stream<MetadataRecord> recordsToSetPin(PartitionId id, boolean isPinned) {
     return (isPinned ? List.of().equals(pinned.get(id)) : !pinned.containsKey(id))
         ? Stream.empty()
         : Stream.of(new BalancerChange.Pinned(id, isPinned).record());
@@ -209,7 +209,7 @@ public record BalancerImage(
    * Returns the change that a snapshot would contain for the mark, pin, move or other item that the
    * given change affects; empty if the item does not exist.
    */
-  Optional<BalancerChange> present(BalancerChange about) {
+  Optional<BalancerChange> currentStateOf(BalancerChange about) {
     return switch (about) {
       case BalancerChange.Marked(Mark mark, _) ->
           Optional.of(mark).filter(marks::contains).map(_ -> new BalancerChange.Marked(mark, true));
@@ -223,7 +223,7 @@ public record BalancerImage(
   }
 
   /** Returns the changes that remove all pins and moves of a topic. */
-  List<BalancerChange> forgetting(Uuid topicId) {
+  List<BalancerChange> changesToRemoveTopic(Uuid topicId) {
     PartitionId first = new PartitionId(topicId, 0);
     PartitionId last = new PartitionId(topicId, Integer.MAX_VALUE);
     List<BalancerChange> changes = new ArrayList<>();
@@ -232,7 +232,7 @@ public record BalancerImage(
         .keySet()
         .forEach(id -> changes.add(new BalancerChange.Pinned(id, false)));
     for (var moves : List.of(queued, running)) {
-      moves.subMap(first, last).keySet().forEach(id -> changes.add(BalancerChange.dropped(id)));
+      moves.subMap(first, last).keySet().forEach(id -> changes.add(BalancerChange.moveRemoved(id)));
     }
     return changes;
   }

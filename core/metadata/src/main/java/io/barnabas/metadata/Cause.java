@@ -166,7 +166,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
    * Returns whether this cause can make its node, or all nodes, lose a leadership or a place in the
    * ISR.
    */
-  public boolean isLoss() {
+  public boolean canCostLeadershipOrIsr() {
     return switch (type) {
       case RESTART,
           CRASH,
@@ -224,8 +224,8 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case REASSIGNMENT_COMPLETED -> "a reassignment completed";
       case REASSIGNMENT_CANCELLED -> "a client cancelled a reassignment";
       case FOLLOWER_SILENT -> broker + " had not fetched for " + durationMs + " ms";
-      case FOLLOWER_SLOW -> broker + " fetched, but had not caught up for " + behind();
-      case FOLLOWER_STUCK -> broker + " fetched, but had stored no records for " + behind();
+      case FOLLOWER_SLOW -> broker + " fetched, but had not caught up for " + lagInWords();
+      case FOLLOWER_STUCK -> broker + " fetched, but had stored no records for " + lagInWords();
       case FOLLOWER_CAUGHT_UP -> broker + " caught up with the leader";
       case LEADER_PROPOSAL -> "the leader proposed it without naming a cause";
       case RESTORE -> "the replicas were restored or lost, and the longest log continues";
@@ -234,11 +234,11 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case MIRROR -> "a mirror needed a new leader epoch";
       case QUORUM_ELECTION ->
           "the voters lost node " + node + " as their leader, and held an election";
-      default -> ofBalancer(broker);
+      default -> remainingCauseInWords(broker);
     };
   }
 
-  private String ofBalancer(String broker) {
+  private String remainingCauseInWords(String broker) {
     return switch (type) {
       case MAINTENANCE -> broker + " is in maintenance";
       case MAINTENANCE_ENDED -> "the maintenance of " + broker + " ended";
@@ -277,7 +277,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     };
   }
 
-  private String behind() {
+  private String lagInWords() {
     return durationMs + " ms, and was " + lagOffsets + " offsets behind";
   }
 

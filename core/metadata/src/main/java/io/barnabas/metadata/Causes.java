@@ -32,7 +32,7 @@ public record Causes(Cause general, List<Cause> ofReplicas) {
    * Returns the cause of what happened to a replica: its specific cause if there is one, and
    * otherwise the general one.
    */
-  public Cause about(int replica) {
+  public Cause causeForReplica(int replica) {
     for (Cause each : ofReplicas) {
       if (each.node() == replica) {
         return each;

@@ -17,7 +17,7 @@ public interface Command<A> {
    * Returns whether the command comes from a node of the cluster or the controller itself. Such
    * commands are decided before those of clients.
    */
-  default boolean isMembers() {
+  default boolean isFromClusterNode() {
     return false;
   }
 }

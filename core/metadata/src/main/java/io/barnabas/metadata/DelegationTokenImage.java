@@ -43,14 +43,14 @@ public record DelegationTokenImage(
    */
   public DelegationTokenImage expiringIn(long periodMs, long nowMs) {
     return new DelegationTokenImage(
-        owner, requester, renewers, issuedMs, Math.min(maxMs, after(nowMs, periodMs)), maxMs);
+        owner, requester, renewers, issuedMs, Math.min(maxMs, periodEndMs(nowMs, periodMs)), maxMs);
   }
 
   /**
    * Returns the time at which a period that starts now ends, or Long.MAX_VALUE on overflow.
    * Operators and clients may pass the greatest long to mean no limit.
    */
-  public static long after(long nowMs, long periodMs) {
+  public static long periodEndMs(long nowMs, long periodMs) {
     long endMs = nowMs + periodMs;
     return endMs < nowMs ? Long.MAX_VALUE : endMs;
   }

@@ -129,7 +129,7 @@ public final class Features {
    * levels yet. Its first controller commits them before anything else. For any other cluster the
    * list is empty.
    */
-  public static List<MetadataRecord> bootstrapping(ClusterImage image) {
+  public static List<MetadataRecord> bootstrapRecords(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
     if (image.features().isEmpty()) {
       SUPPORTED.forEach(

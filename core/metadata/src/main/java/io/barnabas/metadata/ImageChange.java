@@ -91,7 +91,7 @@ final class ImageChange {
       case MetadataRecord.ControllerRegistered(MetadataRecord.ControllerImage controller) ->
           register(controller);
       case MetadataRecord.ControllerUnregistered(int id) -> {
-        digest.replace(registered(controllers.get(id)), null);
+        digest.replace(registrationRecord(controllers.get(id)), null);
         controllers = controllers.minus(id);
       }
       case MetadataRecord.ControllerActivated activated -> activate(activated);
@@ -100,36 +100,36 @@ final class ImageChange {
         digest.replace(new MetadataRecord.ProducerIdsAllocated(nextProducerId), allocated);
         nextProducerId = allocated.nextProducerId();
       }
-      case MetadataRecord.BalancerChanged(BalancerChange change) -> balance(change);
-      case MetadataRecord.MirrorChanged(MirrorChange change) -> mirror(change);
+      case MetadataRecord.BalancerChanged(BalancerChange change) -> applyBalancerChange(change);
+      case MetadataRecord.MirrorChanged(MirrorChange change) -> applyMirrorChange(change);
       case MetadataRecord.AclAdded _,
           MetadataRecord.AclRemoved _,
           MetadataRecord.QuotaChanged _,
           MetadataRecord.ScramCredentialChanged _,
           MetadataRecord.DelegationTokenChanged _,
           MetadataRecord.DelegationTokensUsed _ ->
-          secure(record);
+          applySecurityRecord(record);
     }
   }
 
-  private void balance(BalancerChange change) {
-    digest.replace(balancer.present(change).map(BalancerChange::record).orElse(null), null);
+  private void applyBalancerChange(BalancerChange change) {
+    digest.replace(balancer.currentStateOf(change).map(BalancerChange::record).orElse(null), null);
     balancer = balancer.with(change);
-    digest.replace(null, balancer.present(change).map(BalancerChange::record).orElse(null));
+    digest.replace(null, balancer.currentStateOf(change).map(BalancerChange::record).orElse(null));
   }
 
-  private void mirror(MirrorChange change) {
+  private void applyMirrorChange(MirrorChange change) {
     if (change instanceof MirrorChange.Defined(String name, var defined) && defined.isEmpty()) {
       for (String group : mirrors.groupsOf(name).keySet()) {
-        mirror(MirrorChange.of(name, group, MirroredGroup.EMPTY));
+        applyMirrorChange(MirrorChange.of(name, group, MirroredGroup.EMPTY));
       }
     }
-    digest.replace(mirrors.present(change).map(MirrorChange::record).orElse(null), null);
+    digest.replace(mirrors.currentStateOf(change).map(MirrorChange::record).orElse(null), null);
     mirrors = mirrors.with(change);
-    digest.replace(null, mirrors.present(change).map(MirrorChange::record).orElse(null));
+    digest.replace(null, mirrors.currentStateOf(change).map(MirrorChange::record).orElse(null));
   }
 
-  private void secure(MetadataRecord record) {
+  private void applySecurityRecord(MetadataRecord record) {
     switch (record) {
       case MetadataRecord.AclAdded added -> {
         digest.replace(security.aclRecord(added.id()), added);
@@ -200,11 +200,11 @@ final class ImageChange {
   }
 
   private void register(MetadataRecord.ControllerImage controller) {
-    digest.replace(registered(controllers.get(controller.id())), registered(controller));
+    digest.replace(registrationRecord(controllers.get(controller.id())), registrationRecord(controller));
     controllers = controllers.plus(controller.id(), controller);
   }
 
-  private static @Nullable MetadataRecord registered(
+  private static @Nullable MetadataRecord registrationRecord(
       MetadataRecord.@Nullable ControllerImage controller) {
     return controller == null ? null : new MetadataRecord.ControllerRegistered(controller);
   }
@@ -232,7 +232,7 @@ final class ImageChange {
   private void change(MetadataRecord.PartitionChanged record) {
     TopicImage topic = existingTopic(record.topicId());
     PartitionImage before = existingPartition(topic, record.partition());
-    checkAndCount(topic, record.partition(), before, record.state());
+    checkEpochsAndUpdateDigest(topic, record.partition(), before, record.state());
     put(topic, record.partition(), record.state());
   }
 
@@ -241,8 +241,8 @@ final class ImageChange {
     PMap<Integer, PartitionImage> partitions = topic.partitions();
     for (MetadataRecord.LeaderAndIsr each : record.partitions()) {
       PartitionImage before = existingPartition(topic, each.partition());
-      PartitionImage after = asStored(before.led(each));
-      checkAndCount(topic, each.partition(), before, after);
+      PartitionImage after = asStored(before.withLeaderAndIsr(each));
+      checkEpochsAndUpdateDigest(topic, each.partition(), before, after);
       partitions = partitions.plus(each.partition(), after);
     }
     topics = topics.plus(topic.id(), new TopicImage(topic.name(), topic.id(), partitions));
@@ -257,7 +257,7 @@ final class ImageChange {
     return found;
   }
 
-  private void checkAndCount(
+  private void checkEpochsAndUpdateDigest(
       TopicImage topic, int partition, PartitionImage before, PartitionImage after) {
     if (after.partitionEpoch() <= before.partitionEpoch()
         || after.leaderEpoch() < before.leaderEpoch()) {
@@ -297,11 +297,11 @@ final class ImageChange {
             digest.replace(new MetadataRecord.PartitionAdded(topic.id(), number, state), null));
     PMap<String, String> settings = configs.get(resource);
     if (settings != null) {
-      settings.forEach((name, value) -> digest.replace(configured(resource, name, value), null));
+      settings.forEach((name, value) -> digest.replace(configRecord(resource, name, value), null));
     }
-    balancer.forgetting(topic.id()).forEach(this::balance);
+    balancer.changesToRemoveTopic(topic.id()).forEach(this::applyBalancerChange);
     if (mirrors.topic(topic.id()).isPresent()) {
-      mirror(new MirrorChange.TopicChanged(topic.id(), Optional.empty()));
+      applyMirrorChange(new MirrorChange.TopicChanged(topic.id(), Optional.empty()));
     }
     topicIds = topicIds.minus(topic.name());
     topics = topics.minus(topic.id());
@@ -326,7 +326,7 @@ final class ImageChange {
     PMap<String, String> before = found == null ? HashTreePMap.empty() : found;
     String value = before.get(record.name());
     digest.replace(
-        value == null ? null : configured(record.resource(), record.name(), value),
+        value == null ? null : configRecord(record.resource(), record.name(), value),
         record.value().isPresent() ? record : null);
     PMap<String, String> after =
         record
@@ -337,12 +337,12 @@ final class ImageChange {
         after.isEmpty() ? configs.minus(record.resource()) : configs.plus(record.resource(), after);
   }
 
-  private static MetadataRecord configured(ConfigResource resource, String name, String value) {
+  private static MetadataRecord configRecord(ConfigResource resource, String name, String value) {
     return new MetadataRecord.ConfigChanged(resource, name, Optional.of(value));
   }
 
   private void change(MetadataRecord.BrokerChanged record) {
-    register(existingBroker(record.id(), record.epoch()).as(record));
+    register(existingBroker(record.id(), record.epoch()).withStateFrom(record));
   }
 
   private void activate(MetadataRecord.ControllerActivated record) {

@@ -113,7 +113,7 @@ public final class ImageCodec {
     new TreeMap<>(security.acls())
         .forEach((id, binding) -> records.add(new MetadataRecord.AclAdded(id, binding)));
     security.quotas().entrySet().stream()
-        .sorted(Comparator.comparing(entry -> new TreeMap<>(named(entry.getKey())).toString()))
+        .sorted(Comparator.comparing(entry -> new TreeMap<>(sortableEntityNames(entry.getKey())).toString()))
         .forEach(entry ->
             new TreeMap<>(entry.getValue())
                 .forEach((key, value) ->
@@ -140,7 +140,7 @@ public final class ImageCodec {
    * Returns a quota entity's names in a form that can be sorted. The default entity's name is null,
    * so it is replaced by a marker with which no real name begins.
    */
-  private static Map<String, String> named(ClientQuotaEntity entity) {
+  private static Map<String, String> sortableEntityNames(ClientQuotaEntity entity) {
     Map<String, String> named = new HashMap<>();
     entity.entries().forEach((type, name) -> named.put(type, name == null ? "\0" : "=" + name));
     return named;

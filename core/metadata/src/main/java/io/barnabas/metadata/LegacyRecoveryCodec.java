@@ -71,10 +71,10 @@ public final class LegacyRecoveryCodec {
         stored.trust().mayHaveOlderFiles()
             && stored.replicas().size() > 1
             && stored.isr().equals(stored.replicas());
-    return stored.with(
+    return stored.withRecoveryState(
         states.isEmpty()
             ? stored.directories()
-            : PartitionImage.unlessAllUnknown(
+            : PartitionImage.emptyIfAllUnassigned(
                 stored.directories().stream()
                     .map(each -> each.equals(LOST) ? PartitionImage.UNASSIGNED : each)
                     .toList()),
@@ -103,7 +103,7 @@ public final class LegacyRecoveryCodec {
             && !hasSkippedEpochs(state, 0)
         ? state
         : decode(
-            state.with(directories(state), List.of(), trust(state.trust().mayHaveOlderFiles())));
+            state.withRecoveryState(directories(state), List.of(), trust(state.trust().mayHaveOlderFiles())));
   }
 
   /**

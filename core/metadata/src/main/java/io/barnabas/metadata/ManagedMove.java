@@ -60,7 +60,7 @@ public record ManagedMove(
    * Returns whether this move returns a pinned partition to the replicas that an operator had
    * chosen.
    */
-  public boolean isReturn() {
+  public boolean isReturnToPin() {
     return cause.type() == Cause.Type.PIN_RESTORED;
   }
 

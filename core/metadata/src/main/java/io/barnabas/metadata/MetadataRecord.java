@@ -203,7 +203,7 @@ public sealed interface MetadataRecord {
      * Returns a copy of this broker with the fenced, controlled-shutdown and hung-disk flags of the
      * given record.
      */
-    public BrokerImage as(BrokerChanged part) {
+    public BrokerImage withStateFrom(BrokerChanged part) {
       return new BrokerImage(
           id,
           epoch,
@@ -221,7 +221,7 @@ public sealed interface MetadataRecord {
     }
 
     /** Returns a copy of this broker with these current and former data directories. */
-    public BrokerImage in(List<Uuid> remaining, List<FormerDirectory> gone) {
+    public BrokerImage withDirectories(List<Uuid> remaining, List<FormerDirectory> gone) {
       return new BrokerImage(
           id,
           epoch,
@@ -239,7 +239,7 @@ public sealed interface MetadataRecord {
     }
 
     /** Returns a copy of this broker in which exactly these data directories are cordoned. */
-    public BrokerImage cordoning(List<Uuid> some) {
+    public BrokerImage withCordonedDirectories(List<Uuid> some) {
       return new BrokerImage(
           id,
           epoch,
@@ -257,7 +257,7 @@ public sealed interface MetadataRecord {
     }
 
     /** Returns a copy of this broker in which exactly these data directories are full. */
-    public BrokerImage withoutSpaceIn(List<Uuid> some) {
+    public BrokerImage withFullDirectories(List<Uuid> some) {
       return new BrokerImage(
           id,
           epoch,
@@ -288,7 +288,7 @@ public sealed interface MetadataRecord {
      * Returns whether the broker has a data directory that is not cordoned, or its directories are
      * unknown, so that it can get new replicas.
      */
-    public boolean hasOpenDirectory() {
+    public boolean hasUncordonedDirectory() {
       return directories.isEmpty() || !cordoned.containsAll(directories);
     }
 

@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A change of the mirrors' part of the cluster metadata, the {@link MirrorsImage}. Written from
- * feature level {@link ReleaseLevels#MIRRORS} on, or from a later level if it {@link #needsMemory}.
+ * feature level {@link ReleaseLevels#MIRRORS} on, or from a later level if it {@link #needsMirrorMemoryLevel}.
  */
 public sealed interface MirrorChange {
   /** Creates or updates a mirror's definition. An empty value deletes the mirror. */
@@ -53,7 +53,7 @@ public sealed interface MirrorChange {
    * Returns whether this change may be written only from feature level {@link
    * ReleaseLevels#MIRROR_MEMORY} on, because older nodes cannot read it.
    */
-  default boolean needsMemory() {
+  default boolean needsMirrorMemoryLevel() {
     return switch (this) {
       case GroupChanged _ -> true;
       case TopicChanged(_, Optional<MirrorTopic> topic) ->
@@ -83,7 +83,7 @@ public sealed interface MirrorChange {
         out.string(name);
         out.optional(status, MirrorChange::writeStatus);
       }
-      case TopicChanged(Uuid id, Optional<MirrorTopic> topic) when needsMemory() -> {
+      case TopicChanged(Uuid id, Optional<MirrorTopic> topic) when needsMirrorMemoryLevel() -> {
         out.count(4);
         out.uuid(id);
         writeTopicWithMemory(out, topic.orElseThrow());

@@ -130,7 +130,7 @@ public record MirrorTopic(
     return promotion == Promotion.FORCED;
   }
 
-  public MirrorTopic in(Phase next, Promotion asked) {
+  public MirrorTopic withPhase(Phase next, Promotion asked) {
     return new MirrorTopic(
         mirror, name, sourceId, next, asked, stopped, endOffsets, gaps, offsetChoice);
   }

@@ -159,7 +159,7 @@ public record MirrorsImage(
    * Returns the change that a snapshot would contain for the mirror, topic or group that the given
    * change affects; empty if that item does not exist.
    */
-  public Optional<MirrorChange> present(MirrorChange about) {
+  public Optional<MirrorChange> currentStateOf(MirrorChange about) {
     return switch (about) {
       case MirrorChange.Defined(String name, _) -> mirror(name).map(MirrorChange::of);
       case MirrorChange.Observed(String name, _) ->

@@ -80,7 +80,7 @@ final class PartitionCodec {
                 List.of(),
                 LegacyRecoveryCodec.trust(in.bool())));
     return isExplicit
-        ? state.with(state.directories(), in.list(PartitionCodec::readReplica), readTrust(in))
+        ? state.withRecoveryState(state.directories(), in.list(PartitionCodec::readReplica), readTrust(in))
         : state;
   }
 

@@ -95,7 +95,7 @@ public record PartitionImage(
    * number. Replicas that a reassignment is adding do not count, or else the partition would refuse
    * records while they copy its log.
    */
-  public static int enoughInSync(
+  public static int effectiveMinIsr(
       int minInsyncReplicas, List<Integer> replicas, List<Integer> adding) {
     return Math.max(1, Math.min(minInsyncReplicas, replicas.size() - adding.size()));
   }
@@ -106,7 +106,7 @@ public record PartitionImage(
   }
 
   /** Returns a copy of this partition with the given leader, ISR, ELR, epochs and ISR trust. */
-  public PartitionImage led(MetadataRecord.LeaderAndIsr state) {
+  public PartitionImage withLeaderAndIsr(MetadataRecord.LeaderAndIsr state) {
     return new PartitionImage(
         replicas,
         directories,
@@ -123,7 +123,7 @@ public record PartitionImage(
   }
 
   /** Returns a copy of this partition with other directories, replica health and ISR trust. */
-  PartitionImage with(List<Uuid> newDirectories, List<ReplicaState> states, IsrTrust newTrust) {
+  PartitionImage withRecoveryState(List<Uuid> newDirectories, List<ReplicaState> states, IsrTrust newTrust) {
     return new PartitionImage(
         replicas,
         newDirectories,
@@ -143,7 +143,7 @@ public record PartitionImage(
    * Returns the replicas' directories in the form that a partition stores: an empty list if all are
    * unassigned.
    */
-  public static List<Uuid> unlessAllUnknown(Collection<Uuid> directories) {
+  public static List<Uuid> emptyIfAllUnassigned(Collection<Uuid> directories) {
     return directories.stream().allMatch(UNASSIGNED::equals) ? List.of() : List.copyOf(directories);
   }
 
@@ -151,7 +151,7 @@ public record PartitionImage(
    * Returns the change that raises this partition's leader epoch to the given value, and keeps its
    * leader and ISR.
    */
-  public MetadataRecord.LeaderAndIsr inEpoch(int partition, int epoch) {
+  public MetadataRecord.LeaderAndIsr changeToLeaderEpoch(int partition, int epoch) {
     return new MetadataRecord.LeaderAndIsr(
         partition, leader, isr, elr, epoch, partitionEpoch + 1, trust);
   }
@@ -166,7 +166,7 @@ public record PartitionImage(
   }
 
   /** Whether a replica is in the ISR or the ELR, so that an election may rely on its records. */
-  public boolean isReliedOn(int broker) {
+  public boolean isInIsrOrElr(int broker) {
     return isr.contains(broker) || elr.contains(broker);
   }
 

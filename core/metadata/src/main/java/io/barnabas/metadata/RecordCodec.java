@@ -103,9 +103,9 @@ public final class RecordCodec {
   private static void write(
       RecordOutput out, MetadataRecord record, short level, RecordLayouts layouts) {
     RecordOutput body = new RecordOutput();
-    int kind = writeBody(body, record, each -> layouts.at(level, each));
+    int kind = writeBody(body, record, each -> layouts.layoutAtLevel(level, each));
     out.count(kind);
-    out.count(layouts.at(level, kind));
+    out.count(layouts.layoutAtLevel(level, kind));
     out.blob(body);
   }
 
@@ -114,7 +114,7 @@ public final class RecordCodec {
    * compare digests of these bytes, so later layouts must not change them.
    */
   static void writeContent(RecordOutput out, MetadataRecord record) {
-    out.count(writeBody(out, record, RecordLayouts::first));
+    out.count(writeBody(out, record, RecordLayouts::firstLayout));
   }
 
   /**
@@ -164,11 +164,11 @@ public final class RecordCodec {
       }
       case MetadataRecord.BalancerChanged(BalancerChange change) -> {
         change.write(body);
-        yield change.needsMemory() ? BALANCER_REMEMBERED : BALANCER_CHANGED;
+        yield change.needsBalancerMemoryLevel() ? BALANCER_REMEMBERED : BALANCER_CHANGED;
       }
       case MetadataRecord.MirrorChanged(MirrorChange change) -> {
         change.write(body);
-        yield change.needsMemory() ? MIRROR_REMEMBERED : MIRROR_CHANGED;
+        yield change.needsMirrorMemoryLevel() ? MIRROR_REMEMBERED : MIRROR_CHANGED;
       }
       case MetadataRecord.BrokerRegistered _,
           MetadataRecord.BrokerChanged _,
@@ -280,7 +280,7 @@ public final class RecordCodec {
     int kind = in.count();
     int layout = in.count();
     byte[] body = in.blob();
-    if (!RecordLayouts.ALL.reads(kind, layout)) {
+    if (!RecordLayouts.ALL.canRead(kind, layout)) {
       throw new UnreadableMetadataException(
           ("A metadata record of kind %s, layout %s, is unknown to this release; a newer"
                   + " release must have written it")

@@ -50,7 +50,7 @@ record RecordLayouts(List<Since> newer) {
    * @throws IllegalStateException if nodes of that level do not know the kind; a command must not
    * produce such records
    */
-  int at(short level, int kind) {
+  int layoutAtLevel(short level, int kind) {
     int layout = newest(kind, level);
     if (layout < 0) {
       throw new IllegalStateException(
@@ -61,11 +61,11 @@ record RecordLayouts(List<Since> newer) {
   }
 
   /** Returns the layout that a record kind had in the release that introduced the kind. */
-  static int first(int kind) {
+  static int firstLayout(int kind) {
     return Math.max(0, ofFirstRelease(kind));
   }
 
-  boolean reads(int kind, int layout) {
+  boolean canRead(int kind, int layout) {
     return layout <= newest(kind, Short.MAX_VALUE);
   }
 

@@ -180,7 +180,7 @@ public final class ReleaseLevels {
    * Removes from a map of topic settings those that the cluster's feature level does not allow to
    * be stored yet.
    */
-  public static void removeNewer(ClusterImage image, Map<String, String> topicSettings) {
+  public static void removeSettingsAboveLevel(ClusterImage image, Map<String, String> topicSettings) {
     if (Features.release(image) < 1) {
       topicSettings.keySet().removeAll(TOPIC_SETTINGS);
     }
@@ -193,7 +193,7 @@ public final class ReleaseLevels {
    * Returns a sentence for the operator that says why the cluster cannot be downgraded to a feature
    * level; empty if it can.
    */
-  public static Optional<String> obstacleBelow(ClusterImage image, short level) {
+  public static Optional<String> downgradeObstacle(ClusterImage image, short level) {
     if (RecordLayouts.ALL.hasNewerThan(level, Features.release(image))) {
       return Optional.of(
           "The cluster's metadata may have records that nodes of level %s cannot read."

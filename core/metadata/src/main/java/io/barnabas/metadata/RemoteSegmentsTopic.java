@@ -80,7 +80,7 @@ public final class RemoteSegmentsTopic {
    * Returns a copy of a topic's stored settings without those that are hidden from clients, such as
    * the {@link #GENERATION}.
    */
-  public static Map<String, String> visible(Map<String, String> stored) {
+  public static Map<String, String> withoutHiddenSettings(Map<String, String> stored) {
     Map<String, String> visible = new TreeMap<>(stored);
     visible.keySet().removeAll(HIDDEN);
     return visible;
@@ -90,7 +90,7 @@ public final class RemoteSegmentsTopic {
    * Returns whether these topic-level settings are safe for {@code __remote_segments}: compaction
    * only and no unclean elections, so that every committed entry is kept.
    */
-  public static boolean isFit(Map<String, String> own) {
+  public static boolean hasSafeSettings(Map<String, String> own) {
     return own.getOrDefault("cleanup.policy", "").equals("compact")
         && own.getOrDefault("unclean.leader.election.enable", "").equals("false");
   }

@@ -29,7 +29,7 @@ public final class ShareStateTopic {
    * Returns whether these topic-level settings are safe for the share state topic, so that neither
    * compaction nor retention removes its records.
    */
-  public static boolean isFit(Map<String, String> own) {
+  public static boolean hasSafeSettings(Map<String, String> own) {
     return own.entrySet().containsAll(REQUIRED_SETTINGS.entrySet())
         && own.getOrDefault("retention.bytes", "-1").equals("-1");
   }
@@ -42,7 +42,7 @@ public final class ShareStateTopic {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, NAME);
     return image
         .topicByName(NAME)
-        .filter(_ -> mayBeUsed(image) && isFit(image.configsOf(resource)));
+        .filter(_ -> mayBeUsed(image) && hasSafeSettings(image.configsOf(resource)));
   }
 
   /**
@@ -50,7 +50,7 @@ public final class ShareStateTopic {
    * be replaced. In the first release a client could create it with any settings; such a topic has
    * never held the state of a share group.
    */
-  public static boolean isInTheWay(ClusterImage image) {
+  public static boolean existsWithUnsafeSettings(ClusterImage image) {
     return mayBeUsed(image) && image.topicByName(NAME).isPresent() && find(image).isEmpty();
   }
 

@@ -20,12 +20,12 @@ public record TopicImage(String name, Uuid id, PMap<Integer, PartitionImage> par
    * their leaders.
    * @param least gives a partition's minimum new epoch from its number and its current epoch
    */
-  public List<MetadataRecord> raisingEpochs(Cause.Type cause, IntBinaryOperator least) {
+  public List<MetadataRecord> recordsToRaiseLeaderEpochs(Cause.Type cause, IntBinaryOperator least) {
     List<MetadataRecord.LeaderAndIsr> raised = new ArrayList<>();
     for (var each : new TreeMap<>(partitions).entrySet()) {
       int epoch = least.applyAsInt(each.getKey(), each.getValue().leaderEpoch());
       if (epoch > each.getValue().leaderEpoch()) {
-        raised.add(each.getValue().inEpoch(each.getKey(), epoch));
+        raised.add(each.getValue().changeToLeaderEpoch(each.getKey(), epoch));
       }
     }
     return raised.isEmpty()

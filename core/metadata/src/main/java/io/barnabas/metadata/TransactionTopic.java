@@ -23,13 +23,13 @@ public final class TransactionTopic {
    * Returns whether these topic-level settings are safe for the transaction state topic: its
    * cleanup policy must be exactly "compact".
    */
-  public static boolean isFit(Map<String, String> own) {
+  public static boolean hasSafeSettings(Map<String, String> own) {
     return COMPACT.equals(own.get(CLEANUP_POLICY));
   }
 
   /** Returns the transaction state topic if it exists and is compacted. */
   public static Optional<TopicImage> find(ClusterImage image) {
-    return image.topicByName(NAME).filter(_ -> isFit(ownSettings(image)));
+    return image.topicByName(NAME).filter(_ -> hasSafeSettings(ownSettings(image)));
   }
 
   /**
@@ -37,7 +37,7 @@ public final class TransactionTopic {
    * and must be replaced. In the first release a client's Metadata request could create such a
    * topic; it has never held a transaction.
    */
-  public static boolean isInTheWay(ClusterImage image) {
+  public static boolean existsWithUnsafeSettings(ClusterImage image) {
     return image.topicByName(NAME).isPresent() && find(image).isEmpty();
   }
 

@@ -9,7 +9,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Clusters of one partition, written in short: {@code "123 isr 12 elr 3 led by 1"} is the partition
- * on brokers 1, 2 and 3, {@code "led by -"} one without a leader, and {@code "doubted led by -"}
+ * on brokers 1, 2 and 3, {@code "led by -"} one without a leader, and {@code "olderFiles led by -"}
  * one whose in-sync replicas may lack records. Brokers are 1 to 4.
  */
 public final class Partitions {
@@ -58,7 +58,7 @@ public final class Partitions {
         + part(" elr ", state.elr())
         + part(" adding ", state.addingReplicas())
         + part(" removing ", state.removingReplicas())
-        + (state.trust().mayHaveOlderFiles() ? " doubted" : "")
+        + (state.trust().mayHaveOlderFiles() ? " olderFiles" : "")
         + " led by "
         + (state.leader() < 0 ? "-" : state.leader());
   }
@@ -78,7 +78,7 @@ public final class Partitions {
         5,
         7,
         List.of(),
-        List.of(words).contains("doubted")
+        List.of(words).contains("olderFiles")
             ? IsrTrust.FULL.with(IsrTrust.Comparison.OLDER_FILES)
             : IsrTrust.FULL);
   }

@@ -25,20 +25,20 @@ class RecordLayoutsTest {
 
   @Test
   void aLayoutIsWrittenFromItsLevelOn() {
-    assertThat(LATER.at((short) 0, RecordCodec.BROKER_CHANGED)).isEqualTo(1);
-    assertThat(LATER.at((short) 1, RecordCodec.BROKER_CHANGED)).isEqualTo(1);
-    assertThat(LATER.at((short) 2, RecordCodec.BROKER_CHANGED)).isEqualTo(2);
-    assertThat(LATER.at((short) 3, RecordCodec.BROKER_CHANGED)).isEqualTo(2);
-    assertThat(LATER.at((short) 9, RecordCodec.BROKER_CHANGED)).isEqualTo(3);
+    assertThat(LATER.layoutAtLevel((short) 0, RecordCodec.BROKER_CHANGED)).isEqualTo(1);
+    assertThat(LATER.layoutAtLevel((short) 1, RecordCodec.BROKER_CHANGED)).isEqualTo(1);
+    assertThat(LATER.layoutAtLevel((short) 2, RecordCodec.BROKER_CHANGED)).isEqualTo(2);
+    assertThat(LATER.layoutAtLevel((short) 3, RecordCodec.BROKER_CHANGED)).isEqualTo(2);
+    assertThat(LATER.layoutAtLevel((short) 9, RecordCodec.BROKER_CHANGED)).isEqualTo(3);
   }
 
   @Test
   void aNewKindIsRefusedBelowItsLevel() {
-    assertThat(LATER.at((short) 3, NEW_KIND)).isZero();
-    assertThatThrownBy(() -> LATER.at((short) 2, NEW_KIND))
+    assertThat(LATER.layoutAtLevel((short) 3, NEW_KIND)).isZero();
+    assertThatThrownBy(() -> LATER.layoutAtLevel((short) 2, NEW_KIND))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("kind 90 may not be written at level 2 of barnabas.version");
-    assertThatThrownBy(() -> RecordLayouts.ALL.at(Short.MAX_VALUE, NEW_KIND))
+    assertThatThrownBy(() -> RecordLayouts.ALL.layoutAtLevel(Short.MAX_VALUE, NEW_KIND))
         .isInstanceOf(IllegalStateException.class);
   }
 
@@ -54,11 +54,11 @@ class RecordLayoutsTest {
 
   @Test
   void allIsReadWhateverTheLevel() {
-    assertThat(LATER.reads(RecordCodec.BROKER_CHANGED, 3)).isTrue();
-    assertThat(LATER.reads(RecordCodec.BROKER_CHANGED, 4)).isFalse();
-    assertThat(LATER.reads(NEW_KIND, 0)).isTrue();
-    assertThat(LATER.reads(NEW_KIND + 1, 0)).isFalse();
-    assertThat(LATER.reads(0, 0)).isFalse();
+    assertThat(LATER.canRead(RecordCodec.BROKER_CHANGED, 3)).isTrue();
+    assertThat(LATER.canRead(RecordCodec.BROKER_CHANGED, 4)).isFalse();
+    assertThat(LATER.canRead(NEW_KIND, 0)).isTrue();
+    assertThat(LATER.canRead(NEW_KIND + 1, 0)).isFalse();
+    assertThat(LATER.canRead(0, 0)).isFalse();
   }
 
   @Test

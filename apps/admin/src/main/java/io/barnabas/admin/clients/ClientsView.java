@@ -62,7 +62,7 @@ public record ClientsView(
         });
     failures.sort(Comparator.comparingLong((Failure each) -> each.failure().lastMs()).reversed());
     List<ClientView> clients =
-        Json.fitting(
+        Json.prefixThatFits(
             byClient.entrySet().stream()
                 .map(each -> ClientView.of(each.getKey(), each.getValue()))
                 .sorted(Comparator.comparing(ClientView::rates, Rates.BUSIEST_FIRST))

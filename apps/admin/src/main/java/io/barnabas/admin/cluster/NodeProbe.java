@@ -337,7 +337,7 @@ public final class NodeProbe implements Closeable {
 
   /** Leaves out the nodes that are silent until the deadline. */
   private <R> Map<Integer, Optional<R>> responses(Collection<Node> nodes, Query<R> query) {
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     Map<Integer, Optional<R>> responses = new HashMap<>();
     client
         .askAll(nodes, () -> new DescribeClusterRequest.Builder(request), deadline.beginWait())

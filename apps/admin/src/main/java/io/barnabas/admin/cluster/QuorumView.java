@@ -131,8 +131,8 @@ public record QuorumView(
         partition.leaderEpoch(),
         controllers(partition.currentVoters(), addresses, isLed),
         controllers(partition.observers(), addresses, isLed),
-        UpgradeProgress.in(response),
-        IntendedVoters.in(response),
+        UpgradeProgress.readFrom(response),
+        IntendedVoters.readFrom(response),
         TaggedField.CONTROLLER_TASKS.find(response).map(json -> Json.read(json, TasksReport.class)),
         TaggedField.CONFLICTING_NODES.findInts(response));
   }

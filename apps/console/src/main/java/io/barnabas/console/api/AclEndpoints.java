@@ -95,7 +95,7 @@ final class AclEndpoints {
             .toList();
     AclRules rules = AclRules.readIfAllowed(caller.admin()).orElse(AclRules.STRICT);
     return new AclList(
-        Json.fitting(acls, Query.MAX_REPORT_BYTES),
+        Json.prefixThatFits(acls, Query.MAX_REPORT_BYTES),
         acls.size(),
         rules.isEnforced(),
         rules.authorizer().superUsers().stream().sorted().toList(),

@@ -93,6 +93,6 @@ final class QuotaEndpoints {
             .filter(each -> Quotas.text(each.entity()).contains(input.search().orElse("")))
             .map(EntityQuotas::of)
             .toList();
-    return new QuotaList(Json.fitting(all, Query.MAX_REPORT_BYTES), all.size());
+    return new QuotaList(Json.prefixThatFits(all, Query.MAX_REPORT_BYTES), all.size());
   }
 }

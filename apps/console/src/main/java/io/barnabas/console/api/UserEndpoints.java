@@ -67,7 +67,7 @@ final class UserEndpoints {
         Users.list(caller.admin()).stream()
             .filter(each -> each.user().contains(input.search().orElse("")))
             .toList();
-    return new UserList(Json.fitting(users, Query.MAX_REPORT_BYTES), users.size());
+    return new UserList(Json.prefixThatFits(users, Query.MAX_REPORT_BYTES), users.size());
   }
 
   private static UserName setPassword(Caller caller, NewPassword input) {

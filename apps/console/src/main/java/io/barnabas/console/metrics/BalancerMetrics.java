@@ -40,7 +40,7 @@ final class BalancerMetrics {
         text,
         "maintenance_brokers",
         "Brokers in maintenance.",
-        balancer.marked(BalancerImage.Mark.Kind.MAINTENANCE).size());
+        balancer.nodesMarked(BalancerImage.Mark.Kind.MAINTENANCE).size());
     Optional<Cause> stall = balancer.stall();
     text.begin(PREFIX + "stalled", MetricType.GAUGE, "1 while the balancer holds work back.");
     text.sample(

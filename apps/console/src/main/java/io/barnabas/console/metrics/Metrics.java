@@ -311,7 +311,7 @@ public final class Metrics {
     long sinceMs = world.clock().wallTimeMillis() - Flapping.WINDOW_MS;
     Map<Integer, List<ClusterEvent>> recent =
         history
-            .ofNodes()
+            .nodeEvents()
             .map(StoredEvent::event)
             .filter(it -> it.timeMs() >= sinceMs)
             .collect(Collectors.groupingBy(ClusterEvent::node));

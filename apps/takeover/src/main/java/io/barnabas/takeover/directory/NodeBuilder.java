@@ -116,7 +116,7 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
         directory
             .identity()
             .flatMap(KafkaIdentity::directoryId)
-            .orElseGet(() -> NewIds.draw(world.randomness()));
+            .orElseGet(() -> NewIds.generate(world.randomness()));
     TakeoverStage.complete(
         world.disk(),
         directory.path(),

@@ -47,7 +47,7 @@ final class PlannedSecurity {
 
   private static List<MetadataRecord> acls(World world, List<AclBinding> acls, Findings findings) {
     var created =
-        new CreateAcls(acls, () -> NewIds.draw(world.randomness()))
+        new CreateAcls(acls, () -> NewIds.generate(world.randomness()))
             .decide(ClusterImage.empty(""), 0);
     for (int i = 0; i < acls.size(); i++) {
       CreateAcls.Result result = created.response().get(i);

@@ -123,7 +123,7 @@ final class PlannedSettings {
       own.remove("flush.messages");
     }
     TopicSettings.validate(topic, own, file.settings().topicDefaults());
-    own.replaceAll(TopicSettings::plain);
+    own.replaceAll(TopicSettings::canonicalValue);
   }
 
   private static void replaceObsoleteSettings(String prefix, Map<String, String> own) {

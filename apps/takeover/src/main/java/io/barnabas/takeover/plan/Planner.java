@@ -61,7 +61,7 @@ public final class Planner {
           brokerEpochs.put(id, broker.epoch());
         });
     for (KafkaMetadata.Topic topic : kafka.topics()) {
-      Uuid id = topic.id().orElseGet(() -> NewIds.draw(world.randomness()));
+      Uuid id = topic.id().orElseGet(() -> NewIds.generate(world.randomness()));
       boolean isUnclean = allowsUncleanElections(topic.name(), kafka, file);
       records.add(new MetadataRecord.TopicCreated(topic.name(), id));
       topic
@@ -77,11 +77,11 @@ public final class Planner {
     ClusterImage empty = ClusterImage.empty(kafka.clusterId());
     // The operator has chosen the placement, so the balancer starts in the mode that only proposes
     // moves.
-    empty.balancer().marking(BalancerImage.Mark.UPGRADED, true).forEach(records::add);
+    empty.balancer().recordsToSetMark(BalancerImage.Mark.UPGRADED, true).forEach(records::add);
     ClusterImage image = empty.apply(records);
     long nowMs = world.clock().wallTimeMillis();
     return new Plan(
-        image.apply(SkippedEpochsAndIds.after(image, nowMs)),
+        image.apply(SkippedEpochsAndIds.skipRecords(image, nowMs)),
         kafka.position(),
         brokerEpochs,
         settings.takesMinIsrFromFile(),

@@ -110,7 +110,7 @@ public final class AbsenceTracker {
         for (int id : partition.replicas()) {
           BrokerImage broker = image.brokers().get(id);
           if (broker != null
-              && Elections.isGone(partition.directoryOf(id), broker.directories())
+              && Elections.isDirectoryGone(partition.directoryOf(id), broker.directories())
               && !image.balancer().has(Mark.Kind.MAINTENANCE, id)) {
             missing.add(new Directory(id, partition.directoryOf(id)));
           }

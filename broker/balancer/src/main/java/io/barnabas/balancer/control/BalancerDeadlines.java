@@ -119,7 +119,7 @@ public record BalancerDeadlines(
    */
   private long lastEventTimeMs(Set<EventKind> kinds, IntPredicate nodes) {
     return history
-        .ofNodes()
+        .nodeEvents()
         .filter(each -> kinds.contains(each.kind()))
         .map(StoredEvent::event)
         .filter(event -> nodes.test(event.node()))
@@ -154,7 +154,7 @@ public record BalancerDeadlines(
         PartitionImage partition = each.getValue();
         if (partition.isReassigning()
             && partition.leader() != PartitionImage.NO_LEADER
-            && Reassignment.wanted(partition).stream().allMatch(this::isActive)
+            && Reassignment.targetReplicas(partition).stream().allMatch(this::isActive)
             && image.balancer().move(new PartitionId(topic.id(), each.getKey())).stream()
                 .allMatch(ManagedMove::isRequested)) {
           return true;
@@ -175,7 +175,7 @@ public record BalancerDeadlines(
    */
   private long lastReassignmentMs() {
     return history
-        .ofPartitions(_ -> true, OptionalInt.empty())
+        .partitionEvents(_ -> true, OptionalInt.empty())
         .filter(each -> each.kind() == EventKind.REPLICAS_CHANGED)
         .map(each -> (ClusterEvent.OfPartition) each.event())
         .gather(Gatherers.windowSliding(2))

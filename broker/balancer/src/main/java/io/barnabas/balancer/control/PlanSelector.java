@@ -177,7 +177,7 @@ public record PlanSelector(
    */
   private boolean knowsAllNewBrokers() {
     List<Integer> others = brokersWithStatus(Status.ACTIVE);
-    return image.balancer().marked(Mark.Kind.FILLING).stream().noneMatch(others::contains)
+    return image.balancer().nodesMarked(Mark.Kind.FILLING).stream().noneMatch(others::contains)
         && image.brokers().values().stream()
             .filter(BrokerImage::isActive)
             .allMatch(broker -> loads.byBroker().containsKey(broker.id()));
@@ -287,7 +287,7 @@ public record PlanSelector(
     PartitionImage now = image.partition(id.topicId(), id.partition()).orElseThrow();
     Optional<ManagedMove> requested =
         Optional.ofNullable(image.balancer().queued().get(id)).filter(ManagedMove::isRequested);
-    List<Integer> target = requested.map(ManagedMove::to).orElseGet(() -> Reassignment.wanted(now));
+    List<Integer> target = requested.map(ManagedMove::to).orElseGet(() -> Reassignment.targetReplicas(now));
     // A move that has made its copies, and still runs, waits for a replica that may be lost.
     boolean isStuck =
         isHealing

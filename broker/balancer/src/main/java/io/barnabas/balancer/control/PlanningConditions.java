@@ -58,7 +58,7 @@ public record PlanningConditions(
       int id = broker.id();
       boolean takes =
           broker.isActive()
-              && broker.hasOpenDirectory()
+              && broker.hasUncordonedDirectory()
               && !emptied.contains(id)
               && !image.balancer().has(Mark.Kind.MAINTENANCE, id);
       boolean isNew = settled.contains(id) && image.balancer().has(Mark.Kind.FILLING, id);
@@ -70,7 +70,7 @@ public record PlanningConditions(
     }
     lost.forEach(id -> brokers.put(id, Status.LEAVING));
     Optional<Integer> awaited =
-        Stream.concat(absent.stream(), image.balancer().marked(Mark.Kind.MAINTENANCE).stream())
+        Stream.concat(absent.stream(), image.balancer().nodesMarked(Mark.Kind.MAINTENANCE).stream())
             .filter(id -> brokers.containsKey(id) && !lost.contains(id))
             .findFirst();
     return new PlanningConditions(

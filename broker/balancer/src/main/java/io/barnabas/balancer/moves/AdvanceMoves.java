@@ -100,7 +100,7 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
         // maintenance lasts.
         || (broker.fenced() && image.balancer().has(Mark.Kind.MAINTENANCE, id))
         || !broker.hasSpaceIn(directory)
-        || Elections.isGone(directory, broker.directories());
+        || Elections.isDirectoryGone(directory, broker.directories());
   }
 
   /**

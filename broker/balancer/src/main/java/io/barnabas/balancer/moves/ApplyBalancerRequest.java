@@ -108,7 +108,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
       if (partition.isReassigning() && !(isRunning && AdvanceMoves.mayChangeTarget(partition))) {
         throw new ReassignmentInProgressException("The partition is already being reassigned.");
       }
-      List<Integer> from = Reassignment.original(partition);
+      List<Integer> from = Reassignment.originalReplicas(partition);
       long bytes = queue.bytes().get(rank);
       ManagedMove move =
           new ManagedMove(from, to, queue.cause(), rank, bytes, queue.pace(), ManagedMove.QUEUED);
@@ -133,9 +133,9 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
   private static void keepBalancerFromUndoing(MoveSteps steps, PartitionId id, ManagedMove move) {
     BalancerImage balancer = steps.image().balancer();
     if (move.to().size() < move.from().size()) {
-      balancer.pinning(id, true).forEach(steps::add);
+      balancer.recordsToSetPin(id, true).forEach(steps::add);
     } else if (move.cause().type() == Cause.Type.BALANCE_REQUESTED) {
-      balancer.pinning(id, false).forEach(steps::add);
+      balancer.recordsToSetPin(id, false).forEach(steps::add);
     } else if (move.cause().type() == Cause.Type.REMOVAL_REQUESTED) {
       steps.mark(new Mark(Mark.Kind.FILLING, move.cause().node()), false);
     }
@@ -157,7 +157,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
     BalancerImage before = steps.image().balancer();
     for (PartitionId id : select(steps.image(), pins)) {
       if (before.pinned().containsKey(id) != pins.isOn()) {
-        before.pinning(id, pins.isOn()).forEach(steps::add);
+        before.recordsToSetPin(id, pins.isOn()).forEach(steps::add);
         before
             .move(id)
             .filter(move -> !move.isRunning() && !move.isRequested() && !move.isHealing())
@@ -215,13 +215,13 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
     }
     List<MetadataRecord> records =
         new ArrayList<>(
-            image.balancer().marking(new Mark(Mark.Kind.MAINTENANCE, broker), isOn).toList());
+            image.balancer().recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, broker), isOn).toList());
     if (isBroker && !records.isEmpty()) {
       ClusterImage marked = image.apply(records);
       records.addAll(
           isOn
-              ? new Elections(marked).after(broker, Causes.of(Cause.Type.MAINTENANCE, broker))
-              : RestorePreferredLeaders.on(
+              ? new Elections(marked).changesAfterBrokerChange(broker, Causes.of(Cause.Type.MAINTENANCE, broker))
+              : RestorePreferredLeaders.recordsForBroker(
                   marked, broker, Cause.of(Cause.Type.MAINTENANCE_ENDED, broker)));
     }
     return records;

@@ -57,7 +57,7 @@ final class MoveSteps {
   }
 
   void mark(Mark mark, boolean isSet) {
-    image.balancer().marking(mark, isSet).forEach(this::add);
+    image.balancer().recordsToSetMark(mark, isSet).forEach(this::add);
   }
 
   void put(PartitionId id, ManagedMove move) {
@@ -65,7 +65,7 @@ final class MoveSteps {
   }
 
   void drop(PartitionId id) {
-    add(BalancerChange.dropped(id).record());
+    add(BalancerChange.moveRemoved(id).record());
   }
 
   void setStallCause(Optional<Cause> cause) {
@@ -79,7 +79,7 @@ final class MoveSteps {
     if (move.isHealing()) {
       rememberPin(id, move);
     } else if (move.isRequested() && image.balancer().pinned().containsKey(id)) {
-      image.balancer().pinning(id, true).forEach(this::add);
+      image.balancer().recordsToSetPin(id, true).forEach(this::add);
     }
     reassign(id, move.to(), move.cause());
     if (partition(id).isReassigning()) {
@@ -114,13 +114,13 @@ final class MoveSteps {
     drop(id);
     if (move.isHealing() && isPinnedInPlace(id)) {
       // The pin would protect replicas that no operator has chosen.
-      image.balancer().pinning(id, false).forEach(this::add);
+      image.balancer().recordsToSetPin(id, false).forEach(this::add);
     }
     PartitionImage partition = partition(id);
     if (partition.leader() != PartitionImage.NO_LEADER
         && !partition.replicas().getFirst().equals(move.from().getFirst())) {
       change(id, move.cause())
-          .electing(PartitionChange.Election.PREFERRED)
+          .setElectionType(PartitionChange.Election.PREFERRED)
           .record()
           .ifPresent(this::add);
     }
@@ -138,7 +138,7 @@ final class MoveSteps {
             .sorted(Comparator.comparing(broker -> !partition.isr().contains(broker)))
             .iterator();
     List<Integer> to = new ArrayList<>();
-    for (int broker : Reassignment.wanted(partition)) {
+    for (int broker : Reassignment.targetReplicas(partition)) {
       if (!brokers.contains(broker)) {
         to.add(broker);
       } else if (staying.hasNext()) {
@@ -155,7 +155,7 @@ final class MoveSteps {
   private void reassign(PartitionId id, List<Integer> to, Cause cause) {
     PartitionImage partition = partition(id);
     Reassignment.of(partition, to)
-        .assignedBy(change(id, cause), partition)
+        .applyTo(change(id, cause), partition)
         .record()
         .ifPresent(this::add);
   }

@@ -65,12 +65,12 @@ public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer>
         && image
             .partition(id.topicId(), id.partition())
             .filter(AdvanceMoves::mayChangeTarget)
-            .filter(each -> Reassignment.wanted(each).equals(move.from()))
+            .filter(each -> Reassignment.targetReplicas(each).equals(move.from()))
             .isPresent();
   }
 
   private static boolean fitsPin(BalancerImage balancer, PartitionId id, ManagedMove move) {
-    return move.isReturn()
+    return move.isReturnToPin()
         ? move.to().equals(balancer.pinned().get(id))
         : !balancer.pinned().containsKey(id);
   }

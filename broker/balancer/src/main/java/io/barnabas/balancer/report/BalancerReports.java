@@ -95,7 +95,7 @@ public record BalancerReports(
     long nowMs = clock.wallTimeMillis();
     List<Named> selected = query.limit() == 0 ? List.of() : select(image, query, shows);
     CopyProgress progress = CopyProgress.of(image, nodeId, sizes, nowMs);
-    OptionalLong cancelledMs = overruledMs(history.ofNodes());
+    OptionalLong cancelledMs = overruledMs(history.nodeEvents());
     return new BalancerReport(
         nowMs,
         image.version(),
@@ -107,7 +107,7 @@ public record BalancerReports(
             : Optional.empty(),
         new BalancerReport.Copies(progress.copiedBytes(), progress.bytesPerSecond()),
         selected.size(),
-        Json.fitting(
+        Json.prefixThatFits(
             selected.stream().skip(query.from()).limit(query.limit()).map(this::move).toList(),
             MAX_MOVES_BYTES),
         query.watched().stream()
@@ -167,7 +167,7 @@ public record BalancerReports(
         hasMove
             ? OptionalLong.empty()
             : overruledMs(
-                history.ofPartitions(name.topic()::equals, OptionalInt.of(name.partition())));
+                history.partitionEvents(name.topic()::equals, OptionalInt.of(name.partition())));
     return Optional.of(
         new BalancerReport.Watched(
             name.topic(),

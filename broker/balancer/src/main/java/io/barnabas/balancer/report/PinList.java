@@ -35,7 +35,7 @@ public final class PinList {
     return new PinsReport(
         image.version(),
         topics.stream().mapToInt(topic -> pinsOf(image, topic).size()).sum(),
-        Json.fitting(page, Query.MAX_REPORT_BYTES / 2));
+        Json.prefixThatFits(page, Query.MAX_REPORT_BYTES / 2));
   }
 
   private static Map<PartitionId, List<Integer>> pinsOf(ClusterImage image, TopicImage topic) {
@@ -48,7 +48,7 @@ public final class PinList {
   private static PinsReport.Pin pin(
       ClusterImage image, TopicImage topic, Map.Entry<PartitionId, List<Integer>> pin) {
     int number = pin.getKey().partition();
-    List<Integer> replicas = Reassignment.wanted(image.partition(topic.id(), number).orElseThrow());
+    List<Integer> replicas = Reassignment.targetReplicas(image.partition(topic.id(), number).orElseThrow());
     return new PinsReport.Pin(
         topic.name(), number, pin.getValue().isEmpty() ? replicas : pin.getValue(), replicas);
   }

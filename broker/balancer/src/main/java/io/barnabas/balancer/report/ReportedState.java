@@ -35,10 +35,10 @@ public record ReportedState(
         balancer.isPaused(),
         balancer.stall().map(ReportedState::reason),
         forecast().postponedWork(),
-        balancer.marked(Mark.Kind.MAINTENANCE).stream()
+        balancer.nodesMarked(Mark.Kind.MAINTENANCE).stream()
             .map(id -> maintenance(id, showsTopic))
             .toList(),
-        balancer.marked(Mark.Kind.FILLING),
+        balancer.nodesMarked(Mark.Kind.FILLING),
         absent(),
         first(Mark.Kind.VOTER_LOST)
             .flatMap(lost ->
@@ -60,7 +60,7 @@ public record ReportedState(
   }
 
   private Optional<Integer> first(Mark.Kind kind) {
-    return image.balancer().marked(kind).stream().findFirst();
+    return image.balancer().nodesMarked(kind).stream().findFirst();
   }
 
   private BalancerReport.Maintenance maintenance(int broker, Predicate<String> showsTopic) {

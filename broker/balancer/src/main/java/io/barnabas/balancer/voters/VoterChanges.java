@@ -63,7 +63,7 @@ public final class VoterChanges {
     boolean hasMemory = ReleaseLevels.hasBalancerMemory(controller.image());
     List<MetadataRecord> records =
         changes.stream()
-            .filter(change -> hasMemory || !change.needsMemory())
+            .filter(change -> hasMemory || !change.needsBalancerMemoryLevel())
             .map(BalancerChange::record)
             .toList();
     if (!submitter.submitAndWait(
@@ -73,7 +73,7 @@ public final class VoterChanges {
     for (BalancerChange change : changes) {
       if (change instanceof BalancerChange.Marked(Mark mark, boolean isSet)) {
         unstored.remove(mark);
-        if (isSet && !hasMemory && change.needsMemory()) {
+        if (isSet && !hasMemory && change.needsBalancerMemoryLevel()) {
           unstored.add(mark);
         }
       }

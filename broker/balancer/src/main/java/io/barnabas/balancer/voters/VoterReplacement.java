@@ -49,7 +49,7 @@ public final class VoterReplacement {
     silentSinceNanos.keySet().retainAll(silent);
     silent.forEach(id -> silentSinceNanos.putIfAbsent(id, clock.nanoTime()));
     storeUnresponsiveVoters(now, silent);
-    List<Integer> marked = now.image().balancer().marked(Mark.Kind.VOTER_LOST);
+    List<Integer> marked = now.image().balancer().nodesMarked(Mark.Kind.VOTER_LOST);
     boolean mayRemove = now.mayChangeVoters(settings);
     if (!marked.isEmpty()) {
       continueReplacement(now, marked.getFirst(), mayRemove && silent.contains(marked.getFirst()));
@@ -114,7 +114,7 @@ public final class VoterReplacement {
    * ends it. Until the old voter is removed, the replacement can be called off.
    */
   private void continueReplacement(VotersAndSpares now, int lost, boolean mayRemove) {
-    int chosen = now.image().balancer().marked(Mark.Kind.VOTER_CHOSEN).getFirst();
+    int chosen = now.image().balancer().nodesMarked(Mark.Kind.VOTER_CHOSEN).getFirst();
     Optional<QuorumMember> old = now.voter(lost);
     Optional<QuorumMember> spare = chooseSpare(now, lost);
     if (now.voter(chosen).isPresent() || (old.isPresent() && (!mayRemove || spare.isEmpty()))) {

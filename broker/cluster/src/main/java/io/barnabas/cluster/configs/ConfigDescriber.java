@@ -144,7 +144,7 @@ public final class ConfigDescriber {
       if (typed == null && key.internalConfig) {
         continue;
       }
-      @Nullable String value = typed == null ? null : GroupSettings.plain(key.name, typed);
+      @Nullable String value = typed == null ? null : GroupSettings.canonicalValue(key.name, typed);
       List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
       if (value != null) {
         synonyms.add(synonym(key.name, value, ConfigSource.GROUP_CONFIG));
@@ -180,7 +180,7 @@ public final class ConfigDescriber {
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     for (ConfigDef.ConfigKey key : sorted(ClientMetricsSettings.definitions())) {
       @Nullable String typed = own.get(key.name);
-      @Nullable String value = typed == null ? null : ClientMetricsSettings.plain(key.name, typed);
+      @Nullable String value = typed == null ? null : ClientMetricsSettings.canonicalValue(key.name, typed);
       all.add(
           result(
                   key.name,

@@ -79,7 +79,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
     ClusterImage image = images.get();
     return replicas
         .get()
-        .reachable(image, partitions)
+        .requestLogsForUncleanElection(image, partitions)
         .thenApply(logs -> Optional.of(LogComparison.forUncleanElection(image, logs)));
   }
 

@@ -62,7 +62,7 @@ record ElectionPreview(
               isWaiting ? preview.replicas() : List.of(),
               result.message().filter(_ -> result.error() == Errors.POLICY_VIOLATION)));
     }
-    return new ElectionPreviewReport(Json.fitting(partitions, MAX_LIST_BYTES));
+    return new ElectionPreviewReport(Json.prefixThatFits(partitions, MAX_LIST_BYTES));
   }
 
   static Optional<PartitionImage> find(ClusterImage image, TopicPartition name) {
@@ -93,7 +93,7 @@ record ElectionPreview(
 
   private Replica replica(int broker) {
     ReplicaLog log = logs.get(broker);
-    boolean isEligible = partition.isReliedOn(broker);
+    boolean isEligible = partition.isInIsrOrElr(broker);
     if (log == null) {
       State state = stateWithoutLog(broker);
       OptionalLong unknown = OptionalLong.empty();
@@ -123,7 +123,7 @@ record ElectionPreview(
     Optional<BrokerImage> running = image.broker(broker).filter(it -> !it.fenced());
     if (running.isEmpty()) {
       return State.NOT_RUNNING;
-    } else if (Elections.isGone(partition.directoryOf(broker), running.get().directories())) {
+    } else if (Elections.isDirectoryGone(partition.directoryOf(broker), running.get().directories())) {
       return State.DIRECTORY_GONE;
     }
     return partition.needsRepair(broker) ? State.CORRUPT : State.SILENT;

@@ -65,7 +65,7 @@ public record ElectionReports(
     }
     return replicaEnds
         .get()
-        .reachable(image, Optional.of(names))
+        .requestLogsForUncleanElection(image, Optional.of(names))
         .thenApply(logs ->
             ElectionPreview.of(
                 image, names, logs, Optional.of(LogComparison.forUncleanElection(image, logs))));
@@ -86,7 +86,7 @@ public record ElectionReports(
   }
 
   private boolean waitsAsLeader(TopicPartition name, PartitionImage partition) {
-    return partition.leader() == nodeId && LogComparison.isWaiting(partition, unservedLog(name));
+    return partition.leader() == nodeId && LogComparison.isUnserved(partition, unservedLog(name));
   }
 
   private Map<Integer, ReplicaLog> unservedLog(TopicPartition name) {

@@ -65,7 +65,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
       return;
     }
     DescribeQuorumResponseData response = toResponse(status, call.version());
-    controller.upgrade().progress().addTo(response);
+    controller.upgradeClock().progress().addTo(response);
     ClusterSettings cluster = settings.cluster();
     List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
     IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(response);

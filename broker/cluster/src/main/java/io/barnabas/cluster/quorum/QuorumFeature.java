@@ -78,7 +78,7 @@ public record QuorumFeature(
   public void startTasks(Lifecycle lifecycle) {
     long delayMs = settings.get(UPGRADE_DELAY_MS);
     if (delayMs >= 0) {
-      controller.upgrade().start(Duration.ofMillis(delayMs));
+      controller.upgradeClock().start(Duration.ofMillis(delayMs));
     }
   }
 }

@@ -45,7 +45,7 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
   public void handle(GetTelemetrySubscriptionsRequestData request, Call call) {
     Uuid id =
         request.clientInstanceId().equals(Uuid.ZERO_UUID)
-            ? NewIds.draw(randomness)
+            ? NewIds.generate(randomness)
             : request.clientInstanceId();
     ClientTelemetry.Response outcome = telemetry.subscribe(PushingClient.of(id, call));
     GetTelemetrySubscriptionsResponseData response = new GetTelemetrySubscriptionsResponseData();

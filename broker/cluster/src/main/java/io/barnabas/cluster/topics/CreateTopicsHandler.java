@@ -81,7 +81,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
     MutationQuota quota = new MutationQuota(quotas, call, STRICT_SINCE);
     CreateTopics command =
         new CreateTopics(
-            topics, request.validateOnly(), defaults(), () -> NewIds.draw(randomness), quota);
+            topics, request.validateOnly(), defaults(), () -> NewIds.generate(randomness), quota);
     Futures.respondWithReason(
         call,
         writer.submitAndReconcile(

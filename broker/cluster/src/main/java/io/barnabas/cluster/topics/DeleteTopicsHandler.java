@@ -159,8 +159,8 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   /** A node replaces such a topic if an earlier release has created it like a client's. */
   private static boolean holdsNeededState(Named topic, ClusterImage image) {
     return switch (name(topic, image).filter(image.topicIds()::containsKey).orElse("")) {
-      case Topic.TRANSACTION_STATE_TOPIC_NAME -> !TransactionTopic.isInTheWay(image);
-      case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> !ShareStateTopic.isInTheWay(image);
+      case Topic.TRANSACTION_STATE_TOPIC_NAME -> !TransactionTopic.existsWithUnsafeSettings(image);
+      case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> !ShareStateTopic.existsWithUnsafeSettings(image);
       default -> false;
     };
   }

@@ -41,7 +41,7 @@ final class MutationQuota implements PartitionQuota {
   }
 
   @Override
-  public void take(int partitions) {
+  public void charge(int partitions) {
     if (quota.isEmpty()) {
       return;
     }

@@ -48,7 +48,7 @@ final class ClientSelector {
   }
 
   private ClientReport ofTopics(ClientReport client) {
-    return client.with(
+    return client.withDetails(
         ofTopics(client.produced()),
         ofTopics(client.fetched()),
         client.refusals().stream()

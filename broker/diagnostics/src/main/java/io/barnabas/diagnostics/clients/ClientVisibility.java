@@ -36,7 +36,7 @@ record ClientVisibility(String principal, Access access, boolean seesCluster) {
   }
 
   ClientReport visiblePart(ClientReport client) {
-    return client.with(
+    return client.withDetails(
         visible(client.produced()),
         visible(client.fetched()),
         client.refusals().stream().map(this::visiblePart).toList());

@@ -46,13 +46,13 @@ public record ClientsFeature(
             .sorted(Comparator.comparing(ClientReport::rates, Rates.BUSIEST_FIRST))
             .toList();
     List<ClientReport> clients =
-        Json.fitting(
+        Json.prefixThatFits(
             matching.subList(0, Math.clamp(query.limit(), 0, matching.size())), MAX_CLIENTS_BYTES);
     List<FailedConnection> failures =
         caller.seesCluster()
             ? table.failedConnections().stream().filter(selection::includes).toList()
             : List.of();
-    List<FailedConnection> newestFailures = Json.fitting(failures, MAX_FAILURES_BYTES);
+    List<FailedConnection> newestFailures = Json.prefixThatFits(failures, MAX_FAILURES_BYTES);
     return new ClientsReport(
         clock.wallTimeMillis(),
         clients,

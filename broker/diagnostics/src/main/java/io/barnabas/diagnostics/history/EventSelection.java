@@ -43,7 +43,7 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
     boolean hasNews = history.lastSequence() > after();
     List<StoredEvent> found = hasNews ? nearest(follows) : List.of();
     List<Event> events =
-        Json.fitting(
+        Json.prefixThatFits(
             found.stream().limit(query.limit()).map(ReportedEvents::of).toList(), MAX_EVENTS_BYTES);
     boolean more = events.size() < found.size();
     return new EventsReport(
@@ -84,8 +84,8 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
             && access.allowsInListing(
                 AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     return Stream.concat(
-        withNodes ? history.ofNodes() : Stream.empty(),
-        history.ofPartitions(
+        withNodes ? history.nodeEvents() : Stream.empty(),
+        history.partitionEvents(
             topic ->
                 query.topic().orElse(topic).equals(topic)
                     && access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
@@ -126,7 +126,7 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
   /** Sequences have no gaps but those of dropped events. */
   private boolean isAnyDropped() {
     long kept =
-        Stream.concat(history.ofNodes(), history.ofPartitions(_ -> true, OptionalInt.empty()))
+        Stream.concat(history.nodeEvents(), history.partitionEvents(_ -> true, OptionalInt.empty()))
             .filter(each -> each.sequence() > after())
             .count();
     return kept < history.lastSequence() - after();

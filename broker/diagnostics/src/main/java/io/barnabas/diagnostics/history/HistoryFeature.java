@@ -39,11 +39,11 @@ public record HistoryFeature(Supplier<ClusterHistory> history) implements Featur
             .filter(each ->
                 access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, each.topic()))
             .flatMap(
-                each -> now.ofPartitions(each.topic()::equals, OptionalInt.of(each.partition())))
+                each -> now.partitionEvents(each.topic()::equals, OptionalInt.of(each.partition())))
             .filter(StoredEvent::isCurrent)
             .map(ReportedEvents::of)
             .toList();
-    List<Event> events = Json.fitting(all, EventSelection.MAX_EVENTS_BYTES);
+    List<Event> events = Json.prefixThatFits(all, EventSelection.MAX_EVENTS_BYTES);
     return new CausesReport(events, all.size() - events.size());
   }
 }

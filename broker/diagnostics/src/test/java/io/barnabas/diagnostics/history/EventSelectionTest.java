@@ -43,7 +43,7 @@ class EventSelectionTest {
   EventSelectionTest() {
     state =
         state
-            .apply(Features.bootstrapping(state.image()), 5)
+            .apply(Features.bootstrapRecords(state.image()), 5)
             .apply(List.of(broker(1), broker(2)), 10);
     create("a", 2, List.of(1, 2));
     create("b", 1, List.of(2));
@@ -92,11 +92,11 @@ class EventSelectionTest {
   @Test
   void aLimitKeepsTheNewestOrThoseAfterTheCursor() {
     assertThat(sequences(EventsQuery.latest(2))).containsExactly(11, 12);
-    assertThat(sequences(EventsQuery.latest(2).following(5))).containsExactly(6, 7);
-    assertThat(report(EventsQuery.latest(2).following(5)))
+    assertThat(sequences(EventsQuery.latest(2).afterCursor(5))).containsExactly(6, 7);
+    assertThat(report(EventsQuery.latest(2).afterCursor(5)))
         .extracting(EventsReport::cursor, EventsReport::more, EventsReport::dropped)
         .containsExactly(7L, true, false);
-    assertThat(report(ALL.following(99)).cursor()).as("on a node that lags").isEqualTo(99);
+    assertThat(report(ALL.afterCursor(99)).cursor()).as("on a node that lags").isEqualTo(99);
     assertThatThrownBy(() -> report(EventsQuery.latest(0)))
         .isInstanceOf(InvalidRequestException.class);
   }
@@ -105,8 +105,8 @@ class EventSelectionTest {
   void aFollowerLearnsOfDroppedEvents() {
     Uuid b = state.image().topicByName("b").orElseThrow().id();
     state = state.apply(List.of(new MetadataRecord.TopicDeleted(b)), 40);
-    assertThat(report(ALL.following(6)).dropped()).isTrue();
-    assertThat(report(ALL.following(7)).dropped()).isFalse();
+    assertThat(report(ALL.afterCursor(6)).dropped()).isTrue();
+    assertThat(report(ALL.afterCursor(7)).dropped()).isFalse();
   }
 
   @Test
@@ -126,7 +126,7 @@ class EventSelectionTest {
     state = state.apply(List.of(broker(3)), 40);
     List<Integer> many = IntStream.range(1, 40).boxed().toList();
     create("x".repeat(249), EventsQuery.MAX_LIMIT, many);
-    EventsReport report = report(ALL.following(14));
+    EventsReport report = report(ALL.afterCursor(14));
     assertThat(report.more()).isTrue();
     assertThat(report.cursor()).isEqualTo(report.events().getLast().sequence());
     assertThat(Json.of(report).length()).isBetween(1 << 20, Query.MAX_REPORT_BYTES);

@@ -56,10 +56,10 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
   @Override
   protected void writeMetadata(FieldWriter out, ConsumerMember member) {
     MemberMetadata sent = member.metadata();
-    out.compactOptional(sent.instanceId()).compactOptional(sent.rackId());
+    out.compactNullableString(sent.instanceId()).compactNullableString(sent.rackId());
     out.compactString(sent.clientId()).compactString(sent.clientHost());
-    strings(out, sent.topics()).compactOptional(sent.regex());
-    out.int32(sent.rebalanceTimeoutMs()).compactOptional(sent.assignor());
+    strings(out, sent.topics()).compactNullableString(sent.regex());
+    out.int32(sent.rebalanceTimeoutMs()).compactNullableString(sent.assignor());
     sent.classic().ifPresentOrElse(it -> out.onlyTagged(TAG, classic(it)), () -> out.varint(0));
   }
 
@@ -67,14 +67,14 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
   protected ConsumerMember readMetadata(FieldReader in, ConsumerMember member) {
     return member.with(
         new MemberMetadata(
-            in.optional(),
-            in.optional(),
+            in.nullableString(),
+            in.nullableString(),
             in.string(),
             in.string(),
             strings(in),
-            in.optional(),
+            in.nullableString(),
             in.int32(),
-            in.optional(),
+            in.nullableString(),
             in.tagged(TAG).filter(field -> field.int8() > 0).map(ConsumerRecords::classic)));
   }
 

@@ -53,9 +53,9 @@ public final class HistoryRecords {
     for (GroupEvent event : events) {
       out.int64(event.sequence()).int64(event.timeMs());
       out.compactString(event.kind().name()).compactString(event.cause().name());
-      out.int32(event.generation()).compactOptional(event.member().map(MemberName::id));
+      out.int32(event.generation()).compactNullableString(event.member().map(MemberName::id));
       event.member().ifPresent(it -> out.compactString(it.client()).compactString(it.host()));
-      out.compactOptional(event.clientReason()).int64(event.durationMs().orElse(NONE));
+      out.compactNullableString(event.clientReason()).int64(event.durationMs().orElse(NONE));
       out.int32(event.count()).compactCount(event.offsets().size());
       for (GroupEvent.Offset offset : event.offsets()) {
         out.compactString(offset.topic()).int32(offset.partition());
@@ -80,8 +80,8 @@ public final class HistoryRecords {
             named(in.string(), GroupEvent.Kind.UNKNOWN),
             named(in.string(), GroupCause.UNKNOWN),
             in.int32(),
-            in.optional().map(id -> new MemberName(id, in.string(), in.string())),
-            in.optional(),
+            in.nullableString().map(id -> new MemberName(id, in.string(), in.string())),
+            in.nullableString(),
             optionalLong(in),
             in.int32(),
             IntStream.range(0, in.count()).mapToObj(_ -> offset(in)).toList());

@@ -122,7 +122,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public GroupsState ended(GroupsState state, Producer producer, boolean commits) {
+  public GroupsState onTransactionEnded(GroupsState state, Producer producer, boolean commits) {
     return state.ended(producer.id(), commits);
   }
 
@@ -170,7 +170,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   /** Each member may be silent for its whole session from now on. */
   @Override
-  public CoordinatorDecision<GroupsState, GroupTimer> loaded(
+  public CoordinatorDecision<GroupsState, GroupTimer> onLoaded(
       GroupsState state, ClusterImage image, long nowMs) {
     GroupStep step = new GroupStep(keepingHistories(state, image), nowMs);
     for (Group group : state.groups().values()) {
@@ -186,7 +186,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public CoordinatorDecision<GroupsState, GroupTimer> deleted(
+  public CoordinatorDecision<GroupsState, GroupTimer> onTopicsDeleted(
       GroupsState state, Set<NamedTopic> topics, long nowMs) {
     GroupStep step = new GroupStep(state, nowMs);
     DeletedTopics.deleted(step, topics);
@@ -267,7 +267,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public CoordinatorDecision<GroupsState, GroupTimer> expired(
+  public CoordinatorDecision<GroupsState, GroupTimer> onTimerExpired(
       GroupsState state, GroupTimer timer, long nowMs) {
     GroupStep step = new GroupStep(state, nowMs);
     switch (timer) {

@@ -74,9 +74,9 @@ final class EventSelection {
     Iterable<Event> wanted =
         () ->
             found.stream()
-                .map(it -> it.event().showing(isVisibleTopic).asEvent(it.group()))
+                .map(it -> it.event().withVisibleTopicsOnly(isVisibleTopic).asEvent(it.group()))
                 .iterator();
-    List<Event> events = Json.fitting(wanted, MAX_BYTES);
+    List<Event> events = Json.prefixThatFits(wanted, MAX_BYTES);
     found.stream()
         .limit(events.size())
         .forEach(it -> cursor.merge(it.partition(), it.event().sequence(), Math::max));

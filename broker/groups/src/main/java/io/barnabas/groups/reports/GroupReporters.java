@@ -107,9 +107,9 @@ public final class GroupReporters {
         group.flatMap(Group::subscribedTopics).orElse(Set.of()).stream().filter(isVisible).toList();
     List<GroupReport.Member> allMembers = group.map(it -> members(it, nowMs)).orElse(List.of());
     List<GroupReport.Commit> allCommits = commits(state, id, isVisible);
-    List<String> topics = Json.fitting(allTopics, MAX_LIST_BYTES / 2);
-    List<GroupReport.Member> members = Json.fitting(allMembers, MAX_LIST_BYTES);
-    List<GroupReport.Commit> commits = Json.fitting(allCommits, 2 * MAX_LIST_BYTES);
+    List<String> topics = Json.prefixThatFits(allTopics, MAX_LIST_BYTES / 2);
+    List<GroupReport.Member> members = Json.prefixThatFits(allMembers, MAX_LIST_BYTES);
+    List<GroupReport.Commit> commits = Json.prefixThatFits(allCommits, 2 * MAX_LIST_BYTES);
     Predicate<String> exists = coordinator.image().topicIds()::containsKey;
     return new GroupReport(
         nowMs,
@@ -119,7 +119,7 @@ public final class GroupReporters {
         members,
         commits,
         samples(state, id, isVisible),
-        state.histories().of(id).events().stream().map(it -> it.showing(isVisible)).toList(),
+        state.histories().of(id).events().stream().map(it -> it.withVisibleTopicsOnly(isVisible)).toList(),
         (allTopics.size() + allMembers.size() + allCommits.size())
             - (topics.size() + members.size() + commits.size()),
         lags.of(id).samples().stream().mapToLong(LagSample::timeMs).findFirst());
@@ -212,7 +212,7 @@ public final class GroupReporters {
       }
     }
     shown.sort(Suspect.WORST_FIRST);
-    List<Suspect> fitting = Json.fitting(shown, 3 * MAX_LIST_BYTES);
+    List<Suspect> fitting = Json.prefixThatFits(shown, 3 * MAX_LIST_BYTES);
     boolean seesCluster = visible(access, ResourceType.CLUSTER).test(Resource.CLUSTER_NAME);
     return new SuspectsReport(
         nowMs, fitting, shown.size() - fitting.size(), seesCluster ? hidden : 0, leaderless());
@@ -261,7 +261,7 @@ public final class GroupReporters {
         Comparator.comparingLong(GroupsReport.Summary::sampledLag)
             .thenComparingInt(GroupsReport.Summary::members)
             .reversed());
-    List<GroupsReport.Summary> fitting = Json.fitting(all, 3 * MAX_LIST_BYTES);
+    List<GroupsReport.Summary> fitting = Json.prefixThatFits(all, 3 * MAX_LIST_BYTES);
     return new GroupsReport(fitting, all.size() - fitting.size());
   }
 

@@ -2,7 +2,7 @@ package io.barnabas.groups.reports;
 
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.GroupReport.Course;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -71,7 +71,7 @@ record SampledPartition(
     }
 
     long patienceMs() {
-      return Math.max(Patience.STUCK_MS, 2 * Math.max(lastMs, earlierMs));
+      return Math.max(GroupThresholds.STUCK_MS, 2 * Math.max(lastMs, earlierMs));
     }
   }
 
@@ -124,7 +124,7 @@ record SampledPartition(
    * @param isGroupBusy whether any offset of the group has moved since the last sample
    */
   boolean isWorthKeeping(boolean isGroupBusy) {
-    boolean isRecent = seen.timeMs() - rhythm.movedMs() < Patience.RARE_COMMIT_MS;
+    boolean isRecent = seen.timeMs() - rhythm.movedMs() < GroupThresholds.RARE_COMMIT_MS;
     return seen.isBehind()
         || (seen.committedMs() != NONE && isRecent && (isGroupBusy || earlierEnd != NONE));
   }
@@ -158,7 +158,7 @@ record SampledPartition(
     if (rhythm.lastMs() > 0 && waitedMs < rhythm.patienceMs()) {
       return Course.EXPECTED;
     }
-    boolean isLate = rhythm.earlierMs() > 0 || waitedMs >= Patience.RARE_COMMIT_MS;
+    boolean isLate = rhythm.earlierMs() > 0 || waitedMs >= GroupThresholds.RARE_COMMIT_MS;
     if (isLate && grownMs - fromMs >= KEEPS_COMING_MS) {
       return Course.OVERDUE;
     }

@@ -6,7 +6,7 @@ import io.barnabas.groups.reports.SampledPartition.Seen;
 import io.barnabas.groups.state.Group;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.reports.groups.GroupReport.Course;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.reports.groups.Restarts;
 import java.util.HashMap;
 import java.util.Map;
@@ -61,7 +61,7 @@ final class Standstills {
     Seen seen = track.seen();
     return seen.committedMs() != NONE
         && seen.lastStableOffset() - seen.offset() >= MIN_UNREAD_OFFSETS
-        && seen.timeMs() - standsSinceMs(track) >= Patience.STUCK_MS
+        && seen.timeMs() - standsSinceMs(track) >= GroupThresholds.STUCK_MS
         && restarts
             // A new coordinator has to see one of the members fail while records wait.
             .filter(it -> standsSinceMs(track) <= it.firstMs() && track.sinceMs() <= it.lastMs())

@@ -15,7 +15,7 @@ import io.barnabas.reports.groups.GroupReport.Course;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.reports.groups.LagTrend;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.reports.groups.Restarts;
 import io.barnabas.reports.groups.SuspectsReport.Sign;
 import io.barnabas.reports.groups.SuspectsReport.Suspect;
@@ -113,7 +113,7 @@ final class SuspectDetector {
     long lastCommitMs = backlogs.isEmpty() ? 0 : lastCommitMs();
     backlogs.forEach((id, backlog) -> {
       boolean isLeftBehind =
-          backlog.offset() >= 0 && lastCommitMs - fromMs(backlog) >= Patience.LEFT_BEHIND_MS;
+          backlog.offset() >= 0 && lastCommitMs - fromMs(backlog) >= GroupThresholds.LEFT_BEHIND_MS;
       if (topics.contains(id.topic()) && (hasWaited(backlog) || isLeftBehind)) {
         uncommitted.put(id, backlog);
       }
@@ -124,11 +124,11 @@ final class SuspectDetector {
   /** Consumers that assign their own partitions commit without being members. */
   private void withoutMembers() {
     long commitMs = lastCommitMs();
-    boolean hadOutsiders = GroupEvent.isByOutsider(commitMs, history.newest());
+    boolean hadOutsiders = GroupEvent.isCommitByNonMember(commitMs, history.newest());
     boolean hasOutsiders =
         hadOutsiders
             && !anyBacklog(it -> it.is(Course.OVERDUE))
-            && (nowMs - commitMs < Patience.RARE_COMMIT_MS
+            && (nowMs - commitMs < GroupThresholds.RARE_COMMIT_MS
                 || anyBacklog(it -> it.is(Course.EXPECTED)));
     if (hasOutsiders) {
       addIf(Sign.FALLS_BEHIND, fallsBehind());
@@ -165,7 +165,7 @@ final class SuspectDetector {
     return (mayStand || !hasOffsets())
         && Restarts.of(history.newestFirst())
             .filter(it -> it.firstMs() < sampledSinceMs || !hasOffsets())
-            .filter(it -> nowMs - it.lastMs() < Patience.RARE_COMMIT_MS)
+            .filter(it -> nowMs - it.lastMs() < GroupThresholds.RARE_COMMIT_MS)
             .isPresent();
   }
 
@@ -182,7 +182,7 @@ final class SuspectDetector {
   }
 
   private boolean hasWaited(Backlog backlog) {
-    return nowMs - fromMs(backlog) >= Patience.STUCK_MS;
+    return nowMs - fromMs(backlog) >= GroupThresholds.STUCK_MS;
   }
 
   private long lastCommitMs() {
@@ -205,28 +205,28 @@ final class SuspectDetector {
 
   private boolean isUnsampled() {
     List<LagSample> samples = series.samples();
-    return nowMs - changedMs >= Patience.STUCK_MS
+    return nowMs - changedMs >= GroupThresholds.STUCK_MS
         && (samples.isEmpty()
             || nowMs - samples.getLast().timeMs() >= STALE_MS
-            || (nowMs - samples.getFirst().timeMs() < Patience.STUCK_MS && !backlogs.isEmpty()));
+            || (nowMs - samples.getFirst().timeMs() < GroupThresholds.STUCK_MS && !backlogs.isEmpty()));
   }
 
   private boolean waits() {
-    return nowMs - history.rebalanceSinceMs().orElse(nowMs) >= Patience.REBALANCE_MS
+    return nowMs - history.rebalanceSinceMs().orElse(nowMs) >= GroupThresholds.REBALANCE_MS
         || state.pending().of(group.id()).stream()
             .flatMapToLong(id -> state.pending().sinceMs(group.id(), id).stream())
-            .anyMatch(sinceMs -> nowMs - sinceMs >= Patience.TRANSACTION_MS);
+            .anyMatch(sinceMs -> nowMs - sinceMs >= GroupThresholds.TRANSACTION_MS);
   }
 
   private static boolean hasRebalanced(GroupHistory history, long nowMs) {
     List<GroupEvent> triggers =
         history
             .newestFirst()
-            .takeWhile(it -> nowMs - it.timeMs() < Patience.FAILURES_MS)
+            .takeWhile(it -> nowMs - it.timeMs() < GroupThresholds.FAILURES_MS)
             .filter(it -> it.isTrigger() && it.cause() != GroupCause.MEMBER_JOINED)
-            .limit(Patience.MIN_FAILURES)
+            .limit(GroupThresholds.MIN_FAILURES)
             .toList();
-    return triggers.size() == Patience.MIN_FAILURES
+    return triggers.size() == GroupThresholds.MIN_FAILURES
         && nowMs - triggers.getFirst().timeMs() < GroupsReport.RECENT_MS;
   }
 

@@ -34,13 +34,13 @@ public final class ClassicRecords {
             .int16(WRITTEN)
             .string(group.protocolType().orElse(""))
             .int32(group.generation())
-            .optional(group.protocol())
-            .optional(group.leader())
+            .nullableString(group.protocol())
+            .nullableString(group.leader())
             .int64(group.stateSinceMs())
             .int32(group.members().size());
     for (ClassicMember member : group.members().values()) {
       out.string(member.id())
-          .optional(member.instanceId())
+          .nullableString(member.instanceId())
           .string(member.clientId())
           .string(member.clientHost())
           .int32(member.rebalanceTimeoutMs())
@@ -66,8 +66,8 @@ public final class ClassicRecords {
     FieldReader in = new FieldReader(bytes, version, FIRST_COMPACT);
     Optional<String> type = Optional.of(in.string()).filter(text -> !text.isEmpty());
     int generation = in.int32();
-    Optional<String> protocol = in.optional();
-    Optional<String> leader = in.optional();
+    Optional<String> protocol = in.nullableString();
+    Optional<String> leader = in.nullableString();
     long since = version >= FIRST_WITH_TIME ? in.int64() : -1;
     PSortedMap<String, ClassicMember> members = TreePMap.empty();
     int count = in.count();
@@ -92,7 +92,7 @@ public final class ClassicRecords {
 
   private static ClassicMember member(FieldReader in, int version, String protocol) {
     String id = in.string();
-    Optional<String> instanceId = version >= FIRST_WITH_INSTANCE ? in.optional() : Optional.empty();
+    Optional<String> instanceId = version >= FIRST_WITH_INSTANCE ? in.nullableString() : Optional.empty();
     String clientId = in.string();
     String clientHost = in.string();
     int rebalanceTimeoutMs = version >= FIRST_WITH_REBALANCE_TIMEOUT ? in.int32() : -1;

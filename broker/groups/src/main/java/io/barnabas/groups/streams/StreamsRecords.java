@@ -68,7 +68,7 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   @Override
   protected void writeMetadata(FieldWriter out, StreamsMember member) {
     StreamsMember.Metadata sent = member.metadata();
-    out.compactOptional(sent.instanceId()).compactOptional(sent.rackId());
+    out.compactNullableString(sent.instanceId()).compactNullableString(sent.rackId());
     out.compactString(sent.client().id()).compactString(sent.client().host());
     out.int32(sent.rebalanceTimeoutMs()).int32(sent.topologyEpoch()).compactString(sent.process());
     sent.endpoint()
@@ -84,8 +84,8 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   protected StreamsMember readMetadata(FieldReader in, StreamsMember member) {
     return member.with(
         new StreamsMember.Metadata(
-            in.optional(),
-            in.optional(),
+            in.nullableString(),
+            in.nullableString(),
             new GroupCommand.Client(in.string(), in.string()),
             in.int32(),
             in.int32(),

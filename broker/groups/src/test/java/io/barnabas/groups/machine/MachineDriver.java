@@ -94,7 +94,7 @@ public final class MachineDriver {
   public MachineDriver(GroupLimits limits, ConsumerLimits consumers) {
     machine = new GroupMachine(limits, consumers, STREAMS);
     state = machine.initial();
-    take(machine.loaded(state, ClusterImage.empty("c"), nowMs));
+    take(machine.onLoaded(state, ClusterImage.empty("c"), nowMs));
   }
 
   /** Raises {@code barnabas.version} to the level at which histories have records. */
@@ -148,7 +148,7 @@ public final class MachineDriver {
     deleted.add(topic);
     image = image.apply(List.of(new MetadataRecord.TopicDeleted(gone.id())));
     if (isTold) {
-      take(machine.deleted(state, Set.of(gone), nowMs));
+      take(machine.onTopicsDeleted(state, Set.of(gone), nowMs));
     }
   }
 
@@ -219,7 +219,7 @@ public final class MachineDriver {
 
   /** Ends a transaction. */
   public void end(long producerId, boolean commits) {
-    append(before -> machine.ended(before, new Producer(producerId, (short) 1), commits));
+    append(before -> machine.onTransactionEnded(before, new Producer(producerId, (short) 1), commits));
   }
 
   /** Lets time pass, and timers run out in their order. */
@@ -235,7 +235,7 @@ public final class MachineDriver {
       nowMs = Math.max(nowMs, next.get().getValue());
       GroupTimer key = next.get().getKey();
       timers.remove(key);
-      take(machine.expired(state, key, nowMs));
+      take(machine.onTimerExpired(state, key, nowMs));
     }
   }
 
@@ -250,7 +250,7 @@ public final class MachineDriver {
     pending.clear();
     timers.clear();
     state = replayed;
-    take(machine.loaded(state, now, nowMs));
+    take(machine.onLoaded(state, now, nowMs));
   }
 
   private GroupsState replayed() {

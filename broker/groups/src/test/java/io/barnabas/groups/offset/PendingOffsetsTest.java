@@ -370,7 +370,7 @@ class PendingOffsetsTest {
                   : machine.replay(state, record, new Producer(producerId, (short) 0));
             }
             case Entry.End(long producerId, boolean commits) ->
-                machine.ended(state, new Producer(producerId, (short) 0), commits);
+                machine.onTransactionEnded(state, new Producer(producerId, (short) 0), commits);
           };
     }
     assertThat(state.pending().byProducer()).isEmpty();

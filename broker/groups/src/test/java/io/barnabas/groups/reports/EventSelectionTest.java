@@ -52,7 +52,7 @@ class EventSelectionTest {
     List<Event> all = new ArrayList<>();
     GroupEventsReport page;
     do {
-      page = report(latest(2).following(cursor));
+      page = report(latest(2).afterCursor(cursor));
       all.addAll(page.events());
       cursor.putAll(page.cursor());
     } while (page.more());
@@ -65,7 +65,7 @@ class EventSelectionTest {
     GroupEventsReport newest = report(latest(2));
     assertThat(newest.events()).map(Event::sequence).containsExactly(7L, 8L);
     assertThat(newest.more()).isTrue();
-    assertThat(report(latest(2).following(newest.cursor())).events()).isEmpty();
+    assertThat(report(latest(2).afterCursor(newest.cursor())).events()).isEmpty();
     assertThat(report(latest(9).between(OptionalLong.of(2), OptionalLong.of(4))).events())
         .map(Event::sequence)
         .containsExactly(2L, 3L);

@@ -33,7 +33,7 @@ public record AdvancePromotion(ClusterImage seen, Map<Uuid, MirrorTopic> next)
     }
     List<MetadataRecord> records = new ArrayList<>();
     if (next.values().stream().anyMatch(topic -> topic.phase() == Phase.PROMOTED)) {
-      records.add(SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
+      records.add(SkippedEpochsAndIds.skipProducerIdsRecord(image.nextProducerId(), nowMs));
     }
     new TreeMap<>(next)
         .forEach(

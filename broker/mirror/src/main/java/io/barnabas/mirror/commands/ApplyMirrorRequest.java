@@ -82,7 +82,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
         image.mirrors().byName().size() < MAX_MIRRORS,
         "A cluster may have %s mirrors. Delete one first.".formatted(MAX_MIRRORS));
     return List.of(
-        definitionRecord(mirror), SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
+        definitionRecord(mirror), SkippedEpochsAndIds.skipProducerIdsRecord(image.nextProducerId(), nowMs));
   }
 
   private static Mirror updated(Mirror old, MirrorRequest.Update update) {
@@ -198,7 +198,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
           ("A transaction in %s may be committed at the source, and aborting it hides its records."
                + " Delete the topic here to copy it anew, or promote it with --abort-unresolved.")
               .formatted(topic.name()));
-      return chosen.in(Phase.SEALED, Promotion.FORCED);
+      return chosen.withPhase(Phase.SEALED, Promotion.FORCED);
     } else if (topic.promotion() == Promotion.PLANNED) {
       return promote.ignoresMissedTombstones() ? chosen.ignoringMissedTombstones(true) : chosen;
     }
@@ -208,7 +208,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
         "The topic %s has stopped partitions, so only --force promotes it."
             .formatted(topic.name()));
     return chosen
-        .in(Phase.COPYING, Promotion.PLANNED)
+        .withPhase(Phase.COPYING, Promotion.PLANNED)
         .ignoringMissedTombstones(promote.ignoresMissedTombstones());
   }
 
@@ -223,7 +223,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
         .forEach((id, topic) -> {
           if (topic.isReadOnly() && topic.promotion() == Promotion.PLANNED) {
             MirrorTopic copying =
-                topic.in(Phase.COPYING, Promotion.NONE).withOffsetChoice(OffsetChoice.DEFAULT);
+                topic.withPhase(Phase.COPYING, Promotion.NONE).withOffsetChoice(OffsetChoice.DEFAULT);
             records.addAll(MirrorEpochs.changeAndRaiseEpochs(image, id, copying));
           }
         });

@@ -33,7 +33,7 @@ final class MirrorEpochs {
 
   /** Raises the epochs of the partitions whose era the source has reached. */
   static List<MetadataRecord> raiseEpochsAboveSource(TopicImage topic, List<Integer> sourceEpochs) {
-    return topic.raisingEpochs(
+    return topic.recordsToRaiseLeaderEpochs(
         Cause.Type.MIRROR,
         (number, epoch) ->
             number < sourceEpochs.size() ? firstEpochOfNextEra(sourceEpochs.get(number)) : epoch);
@@ -50,7 +50,7 @@ final class MirrorEpochs {
         image
             .topicById(id)
             .orElseThrow()
-            .raisingEpochs(Cause.Type.MIRROR, (_, epoch) -> epoch + 1));
+            .recordsToRaiseLeaderEpochs(Cause.Type.MIRROR, (_, epoch) -> epoch + 1));
     return records;
   }
 }

@@ -59,7 +59,7 @@ public final class MirrorRules {
 
   /** Whether a mirror leaves a setting of its topics to the operator of this cluster. */
   static boolean isClusterSpecific(String setting) {
-    return OF_CLUSTER.contains(setting) || TieredTopicSettings.includes(setting);
+    return OF_CLUSTER.contains(setting) || TieredTopicSettings.isTieringSetting(setting);
   }
 
   /**

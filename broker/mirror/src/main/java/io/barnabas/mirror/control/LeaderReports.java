@@ -89,7 +89,7 @@ record LeaderReports(
     if (broker == target.node().nodeId()) {
       return target.node().led().apply(query);
     }
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     var response = target.call(broker, DescribeClusterResponseData.class, VERSION, request);
     if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
       refusing.add(broker);

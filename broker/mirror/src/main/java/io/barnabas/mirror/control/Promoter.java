@@ -143,7 +143,7 @@ final class Promoter {
     List<Note> obstacles = new ArrayList<>();
     topics.forEach((id, topic) -> {
       if (topic.phase() == Phase.SEALED && !endsMatchSource(leaders, id)) {
-        late.put(id, topic.in(Phase.COPYING, Promotion.PLANNED));
+        late.put(id, topic.withPhase(Phase.COPYING, Promotion.PLANNED));
       }
       obstacle(leaders, id, topic)
           .or(() -> round.obstacle(topic))
@@ -153,7 +153,7 @@ final class Promoter {
     if (!obstacles.isEmpty()) {
       advance(leaders, late);
     } else if (topics.values().stream().anyMatch(topic -> topic.phase() == Phase.COPYING)) {
-      topics.replaceAll((_, topic) -> topic.in(Phase.SEALED, Promotion.PLANNED));
+      topics.replaceAll((_, topic) -> topic.withPhase(Phase.SEALED, Promotion.PLANNED));
       advance(leaders, topics);
     } else if (round.isComplete()) {
       topics.replaceAll((id, topic) -> topic.promotedAt(leaders.sealedEnds(id).orElseThrow()));

@@ -72,7 +72,7 @@ final class TargetCluster implements AutoCloseable {
   }
 
   Uuid newId() {
-    return NewIds.draw(node.world().randomness());
+    return NewIds.generate(node.world().randomness());
   }
 
   /** The mirror's topics in all phases. */

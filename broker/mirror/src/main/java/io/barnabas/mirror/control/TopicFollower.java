@@ -241,7 +241,7 @@ final class TopicFollower {
             .ifPresentOrElse(
                 why ->
                     leaveOut(name, why + " The first such topic is " + result.resourceName() + "."),
-                () -> copied.put(name, TopicSettings.plain(name, value)));
+                () -> copied.put(name, TopicSettings.canonicalValue(name, value)));
       }
     }
     return Optional.of(copied);

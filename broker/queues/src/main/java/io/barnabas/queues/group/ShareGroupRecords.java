@@ -60,7 +60,7 @@ final class ShareGroupRecords extends EpochRecords<ShareGroup, ShareMember, Part
   @Override
   protected void writeMetadata(FieldWriter out, ShareMember member) {
     ShareMember.Metadata sent = member.metadata();
-    out.compactOptional(sent.rackId()).compactString(sent.clientId());
+    out.compactNullableString(sent.rackId()).compactString(sent.clientId());
     out.compactString(sent.clientHost());
     strings(out, sent.topics()).varint(0);
   }
@@ -68,7 +68,7 @@ final class ShareGroupRecords extends EpochRecords<ShareGroup, ShareMember, Part
   @Override
   protected ShareMember readMetadata(FieldReader in, ShareMember member) {
     return member.with(
-        new ShareMember.Metadata(in.optional(), in.string(), in.string(), strings(in)));
+        new ShareMember.Metadata(in.nullableString(), in.string(), in.string(), strings(in)));
   }
 
   @Override

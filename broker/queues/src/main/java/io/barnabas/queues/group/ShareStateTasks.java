@@ -37,13 +37,13 @@ final class ShareStateTasks implements RemoteTasks<GroupsState, GroupCommand, Sh
   }
 
   @Override
-  public Set<ShareTask> due(GroupsState state) {
+  public Set<ShareTask> dueTasks(GroupsState state) {
     return ShareTasks.of(state).due();
   }
 
   /** The changes that fail are left out of the outcome, and so stay due. */
   @Override
-  public GroupCommand carryOut(ShareTask task, int leaderEpoch) {
+  public GroupCommand execute(ShareTask task, int leaderEpoch) {
     Map<PartitionId, CompletableFuture<Integer>> sent = new TreeMap<>();
     task.changes()
         .forEach((id, change) ->

@@ -107,7 +107,7 @@ public final class ShareStateFeature implements Feature {
             image ->
                 NewTopicSettings.replicas(settings, ShareSettings.STATE_REPLICATION_FACTOR, image),
             configs,
-            ShareStateTopic::isInTheWay));
+            ShareStateTopic::existsWithUnsafeSettings));
   }
 
   @Override

@@ -88,18 +88,18 @@ public final class ShareStateMachine
   }
 
   @Override
-  public ShareStates ended(ShareStates states, Producer producer, boolean commits) {
+  public ShareStates onTransactionEnded(ShareStates states, Producer producer, boolean commits) {
     return states;
   }
 
   @Override
-  public CoordinatorDecision<ShareStates, Timer> loaded(
+  public CoordinatorDecision<ShareStates, Timer> onLoaded(
       ShareStates states, ClusterImage image, long nowMs) {
     return forget(states, topicId -> image.topicById(topicId).isEmpty());
   }
 
   @Override
-  public CoordinatorDecision<ShareStates, Timer> deleted(
+  public CoordinatorDecision<ShareStates, Timer> onTopicsDeleted(
       ShareStates states, Set<NamedTopic> topics, long nowMs) {
     Set<Uuid> ids = topics.stream().map(NamedTopic::id).collect(Collectors.toSet());
     return forget(states, ids::contains);
@@ -122,7 +122,7 @@ public final class ShareStateMachine
   }
 
   @Override
-  public CoordinatorDecision<ShareStates, Timer> expired(
+  public CoordinatorDecision<ShareStates, Timer> onTimerExpired(
       ShareStates states, Timer timer, long nowMs) {
     return checkpoints.nextSlice(states, nowMs);
   }

@@ -72,7 +72,7 @@ final class ShareGroupDriver {
     var streams =
         new StreamsLimits(45_000, 5_000, 1_000, 3_000, 0, 10, GroupBounds.DEFAULTS.streams());
     machine = new GroupMachine(limits, consumers, streams, Optional.of(shares), Long.MAX_VALUE);
-    take(machine.loaded(state, image, nowMs));
+    take(machine.onLoaded(state, image, nowMs));
     apply(new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.HISTORY));
   }
 
@@ -98,7 +98,7 @@ final class ShareGroupDriver {
   void delete(NamedTopic topic, boolean isTold) {
     apply(new MetadataRecord.TopicDeleted(topic.id()));
     if (isTold) {
-      take(machine.deleted(state, Set.of(topic), nowMs));
+      take(machine.onTopicsDeleted(state, Set.of(topic), nowMs));
     }
   }
 
@@ -156,7 +156,7 @@ final class ShareGroupDriver {
     while (timers.values().stream().anyMatch(dueMs -> dueMs <= endMs)) {
       GroupTimer next = Collections.min(timers.entrySet(), Map.Entry.comparingByValue()).getKey();
       nowMs = Math.max(nowMs, Objects.requireNonNull(timers.remove(next)));
-      take(machine.expired(state, next, nowMs));
+      take(machine.onTimerExpired(state, next, nowMs));
     }
     nowMs = endMs;
   }
@@ -165,7 +165,7 @@ final class ShareGroupDriver {
   void failOver() {
     pending.clear();
     timers.clear();
-    take(machine.loaded(replayed(), image, nowMs));
+    take(machine.onLoaded(replayed(), image, nowMs));
   }
 
   private GroupsState replayed() {

@@ -65,7 +65,7 @@ final class ShareStateDriver {
 
   void expire() {
     timerMs = -1;
-    apply(machine.expired(states, Timer.CHECKPOINT, 7));
+    apply(machine.onTimerExpired(states, Timer.CHECKPOINT, 7));
   }
 
   /** A new leader must find the same share partitions in the log. */
@@ -75,7 +75,7 @@ final class ShareStateDriver {
     log.forEach(record -> states = machine.replay(states, record));
     timerMs = -1;
     checkpoint = 0;
-    apply(machine.loaded(states, image, 7));
+    apply(machine.onLoaded(states, image, 7));
     assertThat(states.partitions()).isEqualTo(before.partitions());
     assertThat(states.bytes()).isEqualTo(before.bytes());
   }

@@ -312,7 +312,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
 
   private CompletableFuture<Outcome> send(long epoch, List<Assignment> batch) {
     return activeController
-        .ask(
+        .send(
             DirectoryAssignments.request(new AssignReplicasToDirs(self.id(), epoch, batch)),
             TIMEOUT_MS)
         .handle((response, failure) ->

@@ -35,7 +35,7 @@ public final class PeerProposals implements IsrProposals {
   public CompletableFuture<List<IsrResponse>> propose(
       long brokerEpoch, List<IsrProposal> proposals) {
     return activeController
-        .ask(request(brokerEpoch, proposals), TIMEOUT_MS)
+        .send(request(brokerEpoch, proposals), TIMEOUT_MS)
         .thenApply(reply -> responses((AlterPartitionResponseData) reply, proposals))
         .exceptionallyCompose(failure -> notCarriedOut(failure, proposals));
   }

@@ -54,7 +54,7 @@ record PeerRepairs(NodeIdentity self, Supplier<ClusterImage> images, Peers peers
                     to,
                     ApiKeys.DESCRIBE_CLUSTER,
                     VERSION,
-                    OperationFields.carrying(query),
+                    OperationFields.toDescribeClusterRequest(query),
                     TIMEOUT_MS)
                 .thenApply(response -> report((DescribeClusterResponseData) response, query)))
         .orElseGet(

@@ -63,7 +63,7 @@ public final class WriteForwarder implements AutoCloseable {
                       leader,
                       ApiKeys.DESCRIBE_CLUSTER,
                       VERSION,
-                      OperationFields.carrying(write),
+                      OperationFields.toDescribeClusterRequest(write),
                       TIMEOUT_MS)
                   .join();
     } catch (CompletionException e) {

@@ -61,7 +61,7 @@ public record CreateDelegationToken(
           "Delegation tokens need level %s of %s."
               .formatted(ReleaseLevels.DELEGATION_TOKENS, Features.RELEASE));
     }
-    long maxMs = DelegationTokenImage.after(nowMs, lifetimeMs);
+    long maxMs = DelegationTokenImage.periodEndMs(nowMs, lifetimeMs);
     DelegationTokenImage token =
         new DelegationTokenImage(owner, requester, renewers, nowMs, maxMs, maxMs)
             .expiringIn(periodMs, nowMs);

@@ -55,7 +55,7 @@ public final class ReverseConnections implements AutoCloseable {
 
   /** The address in the quorum of a broker without a controller listener. */
   public static InetSocketAddress address(int nodeId, UUID directoryId) {
-    InetSocketAddress node = ControllerEndpoints.reverse(nodeId);
+    InetSocketAddress node = ControllerEndpoints.reverseConnectionAddress(nodeId);
     return InetSocketAddress.createUnresolved(
         directoryId + "." + node.getHostString(), node.getPort());
   }

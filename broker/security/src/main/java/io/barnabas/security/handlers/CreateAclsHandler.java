@@ -72,7 +72,7 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
   }
 
   private Uuid newId() {
-    return NewIds.draw(randomness);
+    return NewIds.generate(randomness);
   }
 
   private static AclBinding binding(AclCreation creation) {

@@ -74,7 +74,7 @@ final class CreateDelegationTokenHandler
   }
 
   private void create(CreateDelegationTokenRequestData request, Call call, KafkaPrincipal owner) {
-    String id = NewIds.draw(randomness).toString();
+    String id = NewIds.generate(randomness).toString();
     Futures.respond(
         call,
         writer.submit(

@@ -34,7 +34,7 @@ class DelegationTokenCommandsTest {
 
   private final ClusterImage old = Images.ofBrokers(1);
   private final ClusterImage bootstrapped =
-      old.apply(Features.bootstrapping(old))
+      old.apply(Features.bootstrapRecords(old))
           .apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1)));
 
   /** Has a token from the time 1,000 that ends at 1,100, and at 1,500 at the latest. */

@@ -98,9 +98,9 @@ public final class ClusterMembership implements AutoCloseable {
                         disk)))
             : Optional.empty();
     broker.ifPresent(each -> {
-      disk.addHealthListener(health -> each.report());
+      disk.addHealthListener(health -> each.sendHeartbeatNow());
       // Send a heartbeat at once: the controller takes a closed connection for a sign of a crash.
-      connections.onConnectionEnd(each::report);
+      connections.onConnectionEnd(each::sendHeartbeatNow);
     });
   }
 

@@ -225,7 +225,7 @@ public final class OlderMetadata {
   private List<MetadataRecord> records(List<RecoveredTopic> newer) {
     List<MetadataRecord> records =
         new ArrayList<>(
-            SkippedEpochsAndIds.after(
+            SkippedEpochsAndIds.skipRecords(
                 image,
                 world.clock().wallTimeMillis(),
                 Cause.of(Cause.Type.OLD_FILES, settings.nodeId()),

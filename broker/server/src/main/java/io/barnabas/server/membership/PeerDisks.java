@@ -107,7 +107,7 @@ final class PeerDisks {
   }
 
   private CompletableFuture<OptionalLong> ask(ClusterImage image, int peer) {
-    var request = OperationFields.carrying(new DiskLatencyQuery());
+    var request = OperationFields.toDescribeClusterRequest(new DiskLatencyQuery());
     return self.brokerAddress(image, peer)
         .map(address ->
             connections

@@ -34,14 +34,14 @@ record UsedDirectories(
   }
 
   @Override
-  public long leftWithEpoch() {
+  public long cleanShutdownEpoch() {
     List<Long> epochs =
         used().stream().map(LogDirectory::cleanShutdownBrokerEpoch).distinct().toList();
     return epochs.size() == 1 ? epochs.getFirst() : NONE;
   }
 
   @Override
-  public long usedWithEpoch() {
+  public long lastUsedEpoch() {
     return directories.all().stream()
         .mapToLong(LogDirectory::lastUsedBrokerEpoch)
         .max()
@@ -50,7 +50,7 @@ record UsedDirectories(
 
   @Override
   public Set<Uuid> begunRegistrations() {
-    long newest = usedWithEpoch();
+    long newest = lastUsedEpoch();
     return directories.all().stream()
         .filter(each -> each.lastUsedBrokerEpoch() == newest)
         .flatMap(each -> each.unconfirmedRegistrations().stream())
@@ -58,8 +58,8 @@ record UsedDirectories(
   }
 
   @Override
-  public Map<Uuid, DirectoryUse> usedEarlier() {
-    long newest = usedWithEpoch();
+  public Map<Uuid, DirectoryUse> directoriesWithOlderEpoch() {
+    long newest = lastUsedEpoch();
     Map<Uuid, DirectoryUse> earlier = new HashMap<>();
     directories
         .byId()
@@ -73,12 +73,12 @@ record UsedDirectories(
   }
 
   @Override
-  public Set<Uuid> failed() {
+  public Set<Uuid> failedDirectories() {
     return directories.failedDirectoryIds();
   }
 
   @Override
-  public List<Uuid> cordoned() {
+  public List<Uuid> cordonedDirectories() {
     return cordons.get();
   }
 
@@ -115,7 +115,7 @@ record UsedDirectories(
   }
 
   @Override
-  public void useWithEpoch(long epoch) throws IOException {
+  public void recordBrokerEpoch(long epoch) throws IOException {
     note(each -> each.recordBrokerEpoch(epoch));
   }
 

@@ -157,7 +157,7 @@ final class Restore {
   }
 
   private Outcome outcome(int topics, int groups) {
-    List<Partition> listed = Json.fitting(partitions.values(), Query.MAX_REPORT_BYTES / 2);
+    List<Partition> listed = Json.prefixThatFits(partitions.values(), Query.MAX_REPORT_BYTES / 2);
     if (listed.size() < partitions.size()) {
       notes.add("Only %s of %s partitions are listed.".formatted(listed.size(), partitions.size()));
     }
@@ -169,8 +169,8 @@ final class Restore {
         metadata.image().security().acls().size(),
         groups,
         listed,
-        Json.fitting(emptyTopics, Query.MAX_REPORT_BYTES / 8),
-        Json.fitting(
+        Json.prefixThatFits(emptyTopics, Query.MAX_REPORT_BYTES / 8),
+        Json.prefixThatFits(
             Stream.concat(missing.stream(), notes.stream()).toList(), Query.MAX_REPORT_BYTES / 8),
         !missing.isEmpty(),
         false,
@@ -182,7 +182,7 @@ final class Restore {
     long nowMs = node.world().clock().wallTimeMillis();
     target.commitMetadata(image ->
         List.of(
-            SkippedEpochsAndIds.ofProducers(Math.max(image.nextProducerId(), ofSource), nowMs)));
+            SkippedEpochsAndIds.skipProducerIdsRecord(Math.max(image.nextProducerId(), ofSource), nowMs)));
     for (List<MetadataRecord> some :
         metadata.settingsAndRules().stream()
             .gather(Gatherers.windowFixed(RECORDS_PER_CHANGE))
@@ -383,7 +383,7 @@ final class Restore {
             source(),
             List.of(),
             hasAllRecords ? Optional.of(adoptable()) : Optional.empty(),
-            Json.fitting(missing, Query.MAX_REPORT_BYTES / 16));
+            Json.prefixThatFits(missing, Query.MAX_REPORT_BYTES / 16));
     if (SegmentSettings.restoreAdopts(node.image())) {
       if (hasAllRecords && missing.isEmpty()) {
         ancestry = ancestry.withSourceAdopted(segments.backups(), metadataKey);

@@ -66,7 +66,7 @@ public final class RestoreReports {
             .map(it ->
                 new RestoreReport.Topic(it.name(), it.partitions().size(), metadata.isTiered(it)))
             .toList();
-    List<RestoreReport.Topic> listed = List.copyOf(Json.fitting(all, listing.maxBytes()));
+    List<RestoreReport.Topic> listed = List.copyOf(Json.prefixThatFits(all, listing.maxBytes()));
     Optional<String> note =
         listed.size() < all.size()
             ? Optional.of("Only %s of %s topics are listed.".formatted(listed.size(), all.size()))

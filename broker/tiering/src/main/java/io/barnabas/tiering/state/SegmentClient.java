@@ -111,7 +111,7 @@ public final class SegmentClient implements AutoCloseable {
       return;
     }
     SegmentRequests sent = new SegmentRequests(batch.stream().map(Waiting::request).toList());
-    var message = OperationFields.carrying(sent);
+    var message = OperationFields.toDescribeClusterRequest(sent);
     var _ =
         brokers
             .send(node, ApiKeys.DESCRIBE_CLUSTER, VERSION, message, timeoutMs)
@@ -132,7 +132,7 @@ public final class SegmentClient implements AutoCloseable {
     }
     List<Request> requests = queue.stream().map(Waiting::request).toList();
     List<Waiting> first =
-        queue.subList(0, Json.fitting(requests, OperationRequest.MAX_BYTES / 2).size());
+        queue.subList(0, Json.prefixThatFits(requests, OperationRequest.MAX_BYTES / 2).size());
     List<Waiting> batch = List.copyOf(first);
     first.clear();
     return batch;

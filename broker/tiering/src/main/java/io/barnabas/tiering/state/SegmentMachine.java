@@ -218,25 +218,25 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
   }
 
   @Override
-  public TieredLogs ended(TieredLogs logs, Producer producer, boolean commits) {
+  public TieredLogs onTransactionEnded(TieredLogs logs, Producer producer, boolean commits) {
     return logs;
   }
 
   @Override
-  public CoordinatorDecision<TieredLogs, Object> loaded(
+  public CoordinatorDecision<TieredLogs, Object> onLoaded(
       TieredLogs logs, ClusterImage image, long nowMs) {
     return CoordinatorDecision.nothing(logs);
   }
 
   /** Does nothing when topics are deleted, because the next sweep purges their entries. */
   @Override
-  public CoordinatorDecision<TieredLogs, Object> deleted(
+  public CoordinatorDecision<TieredLogs, Object> onTopicsDeleted(
       TieredLogs logs, Set<NamedTopic> topics, long nowMs) {
     return CoordinatorDecision.nothing(logs);
   }
 
   @Override
-  public CoordinatorDecision<TieredLogs, Object> expired(
+  public CoordinatorDecision<TieredLogs, Object> onTimerExpired(
       TieredLogs logs, Object timer, long nowMs) {
     return CoordinatorDecision.nothing(logs);
   }

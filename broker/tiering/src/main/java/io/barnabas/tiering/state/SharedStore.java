@@ -175,7 +175,7 @@ public final class SharedStore implements AutoCloseable {
   }
 
   private CompletableFuture<Vote> ask(int broker, StoreProbeQuery query) {
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     return brokers
         .send(broker, ApiKeys.DESCRIBE_CLUSTER, VERSION, request, TIMEOUT_MS)
         .thenApply(reply -> vote((DescribeClusterResponseData) reply, query));

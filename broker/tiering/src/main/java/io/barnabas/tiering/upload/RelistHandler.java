@@ -71,7 +71,7 @@ public record RelistHandler(TieringNode node, LedPartitions led) implements Audi
         partitions,
         begun,
         outcomes.size(),
-        Json.fitting(notable, Query.MAX_REPORT_BYTES / 2),
+        Json.prefixThatFits(notable, Query.MAX_REPORT_BYTES / 2),
         failure);
   }
 

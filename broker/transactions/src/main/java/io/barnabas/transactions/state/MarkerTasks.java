@@ -71,7 +71,7 @@ public final class MarkerTasks
   }
 
   @Override
-  public Set<PendingMarkers> due(TransactionsState state) {
+  public Set<PendingMarkers> dueTasks(TransactionsState state) {
     return state.endings();
   }
 
@@ -81,7 +81,7 @@ public final class MarkerTasks
   }
 
   @Override
-  public TransactionCommand carryOut(PendingMarkers ending, int leaderEpoch) {
+  public TransactionCommand execute(PendingMarkers ending, int leaderEpoch) {
     ClusterImage image = images.get();
     List<TopicPartition> missing = new ArrayList<>();
     Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();

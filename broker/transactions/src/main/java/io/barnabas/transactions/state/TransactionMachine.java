@@ -53,13 +53,13 @@ public final class TransactionMachine
   }
 
   @Override
-  public TransactionsState ended(TransactionsState state, Producer producer, boolean commits) {
+  public TransactionsState onTransactionEnded(TransactionsState state, Producer producer, boolean commits) {
     return state;
   }
 
   /** Transactions that end now need no timer: they are tasks. */
   @Override
-  public CoordinatorDecision<TransactionsState, TransactionTimer> loaded(
+  public CoordinatorDecision<TransactionsState, TransactionTimer> onLoaded(
       TransactionsState state, ClusterImage image, long nowMs) {
     TransactionStep step = new TransactionStep(state, nowMs);
     for (Transaction transaction : state.transactions().values()) {
@@ -76,7 +76,7 @@ public final class TransactionMachine
 
   /** A deleted partition needs no marker, which the task notices when the transaction ends. */
   @Override
-  public CoordinatorDecision<TransactionsState, TransactionTimer> deleted(
+  public CoordinatorDecision<TransactionsState, TransactionTimer> onTopicsDeleted(
       TransactionsState state, Set<NamedTopic> topics, long nowMs) {
     return CoordinatorDecision.nothing(state);
   }
@@ -110,7 +110,7 @@ public final class TransactionMachine
   }
 
   @Override
-  public CoordinatorDecision<TransactionsState, TransactionTimer> expired(
+  public CoordinatorDecision<TransactionsState, TransactionTimer> onTimerExpired(
       TransactionsState state, TransactionTimer timer, long nowMs) {
     TransactionStep step = new TransactionStep(state, nowMs);
     switch (timer) {

@@ -123,7 +123,7 @@ final class TransactionRecords {
 
   private static TransactionPartitions readPartitions(FieldReader in) {
     List<TopicPartition> partitions = new ArrayList<>();
-    int topics = in.countIfAny();
+    int topics = in.nullableArrayLength();
     for (int i = 0; i < topics; i++) {
       String topic = in.string();
       int numbers = in.count();

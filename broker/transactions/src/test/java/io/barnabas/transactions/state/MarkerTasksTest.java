@@ -126,7 +126,7 @@ class MarkerTasksTest {
   private TransactionCommand carryOut(TransactionPartitions partitions) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     return new MarkerTasks(world, () -> image(false), () -> confirmed, queues)
-        .carryOut(ending(partitions), EPOCH);
+        .execute(ending(partitions), EPOCH);
   }
 
   @Test

@@ -41,7 +41,7 @@ final class TransactionDriver {
   private long nextProducerId = 100;
 
   TransactionDriver() {
-    take(machine.loaded(state, image, nowMs));
+    take(machine.onLoaded(state, image, nowMs));
   }
 
   static TransactionPartitions partitions(int... numbers) {
@@ -98,7 +98,7 @@ final class TransactionDriver {
 
   /** Makes the producer ids jump, as the restart of a standalone node does. */
   void skipProducerIds() {
-    image = image.apply(List.of(SkippedEpochsAndIds.ofProducers(nextProducerId, nowMs)));
+    image = image.apply(List.of(SkippedEpochsAndIds.skipProducerIdsRecord(nextProducerId, nowMs)));
     nextProducerId = image.nextProducerId();
   }
 
@@ -199,7 +199,7 @@ final class TransactionDriver {
       nowMs = Math.max(nowMs, next.get().getValue());
       TransactionTimer key = next.get().getKey();
       timers.remove(key);
-      take(machine.expired(state, key, nowMs));
+      take(machine.onTimerExpired(state, key, nowMs));
     }
   }
 
@@ -212,6 +212,6 @@ final class TransactionDriver {
     pending.clear();
     timers.clear();
     state = replayed;
-    take(machine.loaded(state, image, nowMs));
+    take(machine.onLoaded(state, image, nowMs));
   }
 }

@@ -41,7 +41,7 @@ public record DirectoryContent(List<String> folders, boolean hasMetadata, boolea
   public static DirectoryContent of(Disk disk, Path directory) throws IOException {
     List<String> all = new ArrayList<>();
     for (Path name : disk.list(directory)) {
-      if (!isOfTheDisk(name.toString()) && disk.isDirectory(directory.resolve(name))) {
+      if (!isHiddenOrLostAndFound(name.toString()) && disk.isDirectory(directory.resolve(name))) {
         all.add(name.toString());
       }
     }
@@ -62,12 +62,12 @@ public record DirectoryContent(List<String> folders, boolean hasMetadata, boolea
    * Returns whether the name is that of a hidden entry or {@code lost+found}. New file systems have
    * such folders, so they do not count as data.
    */
-  private static boolean isOfTheDisk(String name) {
+  private static boolean isHiddenOrLostAndFound(String name) {
     return name.startsWith(".") || name.equals("lost+found");
   }
 
   private static boolean hasFiles(Disk disk, Path folder) throws IOException {
-    return disk.list(folder).stream().anyMatch(name -> !isOfTheDisk(name.toString()));
+    return disk.list(folder).stream().anyMatch(name -> !isHiddenOrLostAndFound(name.toString()));
   }
 
   /**

@@ -38,20 +38,20 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
         found
             .flatMap(MetaProperties::clusterId)
             .or(() -> clusterId)
-            .orElseGet(() -> NewIds.draw(world.randomness()).toString());
-    return keep(world, directory, nodeId, found, Optional.of(cluster));
+            .orElseGet(() -> NewIds.generate(world.randomness()).toString());
+    return writeIfChanged(world, directory, nodeId, found, Optional.of(cluster));
   }
 
   /**
    * Returns the identity of a data directory, and writes one if the directory is empty, for a node
-   * that learns its cluster ID from other nodes. A new identity has no cluster ID; {@link #in} adds
+   * that learns its cluster ID from other nodes. A new identity has no cluster ID; {@link #joinCluster} adds
    * it later.
    */
   public static DirectoryIdentity establishMember(
       World world, Path directory, int nodeId, Optional<String> clusterId)
       throws IOException, ForeignDirectoryException {
     Optional<MetaProperties> found = findFsynced(world.disk(), directory, nodeId, clusterId);
-    return keep(world, directory, nodeId, found, found.flatMap(MetaProperties::clusterId));
+    return writeIfChanged(world, directory, nodeId, found, found.flatMap(MetaProperties::clusterId));
   }
 
   /**
@@ -59,7 +59,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
    * is new. Throws if the directory belongs to another node or cluster, or has data but no
    * identity. The directory ID is {@link Uuid#ZERO_UUID} if an old release of Kafka wrote none.
    */
-  public static Optional<DirectoryIdentity> look(
+  public static Optional<DirectoryIdentity> readAndCheck(
       Disk disk, Path directory, int nodeId, Optional<String> clusterId)
       throws IOException, ForeignDirectoryException {
     return find(disk, directory, nodeId, clusterId).map(DirectoryIdentity::of);
@@ -92,7 +92,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
         .containsKey("broker.id");
   }
 
-  public static boolean isIn(Disk disk, Path directory) throws IOException {
+  public static boolean existsIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(MetaProperties.NAME));
   }
 
@@ -116,7 +116,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
     return found;
   }
 
-  private static DirectoryIdentity keep(
+  private static DirectoryIdentity writeIfChanged(
       World world,
       Path directory,
       int nodeId,
@@ -124,7 +124,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
       Optional<String> cluster)
       throws IOException {
     Uuid id =
-        found.flatMap(MetaProperties::directoryId).orElseGet(() -> NewIds.draw(world.randomness()));
+        found.flatMap(MetaProperties::directoryId).orElseGet(() -> NewIds.generate(world.randomness()));
     int format =
         Math.max(
             MetaProperties.PLAIN,
@@ -141,7 +141,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
    * identity had none yet.
    * @throws ForeignDirectoryException if the directory belongs to another cluster
    */
-  public DirectoryIdentity in(Disk disk, Path directory, String cluster)
+  public DirectoryIdentity joinCluster(Disk disk, Path directory, String cluster)
       throws IOException, ForeignDirectoryException {
     if (clusterId.isPresent()) {
       if (!clusterId.get().equals(cluster)) {

@@ -43,7 +43,7 @@ record MetaProperties(
 
   static final String FORMAT_NAME = "barnabas.format";
 
-  private static final int MOST_BYTES = 64 * 1024;
+  private static final int MAX_BYTES = 64 * 1024;
 
   /**
    * Reads a data directory's meta.properties; empty if the file does not exist.
@@ -119,7 +119,7 @@ record MetaProperties(
 
   static Properties load(Disk disk, Path path) throws IOException {
     try (DiskFile file = disk.openForRead(path)) {
-      if (file.size() > MOST_BYTES) {
+      if (file.size() > MAX_BYTES) {
         throw damaged(path, "it is too long", null);
       }
       ByteBuffer content = ByteBuffer.allocate((int) file.size());

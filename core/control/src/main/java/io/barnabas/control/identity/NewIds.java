@@ -11,7 +11,7 @@ public final class NewIds {
    * Generates a random ID as Kafka does: a version 4 UUID that is not reserved and has no leading
    * dash, which would look like an option on a command line.
    */
-  public static Uuid draw(Randomness randomness) {
+  public static Uuid generate(Randomness randomness) {
     Uuid id;
     do {
       long most = (randomness.nextLong() & ~0xf000L) | 0x4000L;

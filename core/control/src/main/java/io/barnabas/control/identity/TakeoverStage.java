@@ -43,7 +43,7 @@ public enum TakeoverStage {
 
   /** Determines the takeover stage of a data directory without changing anything. */
   public static TakeoverStage of(Disk disk, Path directory) throws IOException {
-    if (!DirectoryIdentity.isIn(disk, directory)) {
+    if (!DirectoryIdentity.existsIn(disk, directory)) {
       return UNUSED;
     }
     Properties properties = MetaProperties.load(disk, directory.resolve(MetaProperties.NAME));

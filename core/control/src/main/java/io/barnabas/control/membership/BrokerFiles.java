@@ -13,13 +13,13 @@ import org.apache.kafka.common.Uuid;
  */
 public interface BrokerFiles {
   /** Returns the broker epoch at the last shutdown if that shutdown was clean, and otherwise -1. */
-  long leftWithEpoch();
+  long cleanShutdownEpoch();
 
   /**
    * Returns the epoch of the last broker registration that used the data directories, or -1 if none
    * did.
    */
-  long usedWithEpoch();
+  long lastUsedEpoch();
 
   /**
    * Returns the incarnation IDs of the broker processes that have begun to register since the data
@@ -31,7 +31,7 @@ public interface BrokerFiles {
    * Returns the data directories whose last recorded broker epoch is lower than that of the
    * broker's other directories, by directory ID.
    */
-  Map<Uuid, DirectoryUse> usedEarlier();
+  Map<Uuid, DirectoryUse> directoriesWithOlderEpoch();
 
   /** Returns the record of which data directories were restored from a backup. */
   RestoredFiles restored();
@@ -40,7 +40,7 @@ public interface BrokerFiles {
    * Returns the IDs of the data directories that the current settings cordon, so that they get no
    * new replicas.
    */
-  List<Uuid> cordoned();
+  List<Uuid> cordonedDirectories();
 
   /**
    * Durably records in the data directories that this broker process is about to register. Called
@@ -60,11 +60,11 @@ public interface BrokerFiles {
    * May block on the disk.
    * @throws IOException if the files cannot be written
    */
-  void useWithEpoch(long epoch) throws IOException;
+  void recordBrokerEpoch(long epoch) throws IOException;
 
   /**
    * Returns the IDs of the data directories that have failed since the node started. Registrations
    * are not recorded in them.
    */
-  Set<Uuid> failed();
+  Set<Uuid> failedDirectories();
 }

@@ -44,10 +44,10 @@ public final class BrokerLifecycle implements AutoCloseable {
   private static final long RETRY_NANOS = 50 * MILLISECOND_NANOS;
 
   /** The interval of heartbeats while the broker waits to be unfenced or to be allowed to stop. */
-  private static final long IMPATIENT_NANOS = 20 * MILLISECOND_NANOS;
+  private static final long FAST_HEARTBEAT_NANOS = 20 * MILLISECOND_NANOS;
 
   /** How long a stopping broker waits for other brokers to take over its leaderships. */
-  private static final long LEAVE_NANOS = 5_000 * MILLISECOND_NANOS;
+  private static final long CONTROLLED_SHUTDOWN_NANOS = 5_000 * MILLISECOND_NANOS;
 
   /**
    * A stopping broker no longer waits to hand over its leaderships if the controller has not
@@ -61,7 +61,7 @@ public final class BrokerLifecycle implements AutoCloseable {
    * For this long after startup, failed registrations are not logged, because nodes that start
    * together may need this time to elect an active controller.
    */
-  private static final long PATIENCE_NANOS = 15_000 * MILLISECOND_NANOS;
+  private static final long QUIET_STARTUP_NANOS = 15_000 * MILLISECOND_NANOS;
 
   private static final long NONE = -1;
 
@@ -127,7 +127,7 @@ public final class BrokerLifecycle implements AutoCloseable {
     this.self = self;
     this.settings = settings;
     this.files = files;
-    previousEpoch = files.leftWithEpoch();
+    previousEpoch = files.cleanShutdownEpoch();
     this.controller = controller;
     this.health = health;
     this.activeController = activeController;
@@ -136,7 +136,7 @@ public final class BrokerLifecycle implements AutoCloseable {
     lastResponseNanos = world.clock().nanoTime();
     repeated = new RareLog(world.clock(), REPEAT_LOG_NANOS, 1);
     beganNanos = lastResponseNanos;
-    controller.onImage(this::see);
+    controller.onImage(this::onImage);
     controller.onLeadership(leadership -> signal.abandonAwait());
     thread = world.threads().startPlatform("barnabas-broker-lifecycle", this::run);
   }
@@ -153,7 +153,7 @@ public final class BrokerLifecycle implements AutoCloseable {
    * Makes the lifecycle thread send a heartbeat without waiting for the next interval. Any thread
    * may call this; it never blocks.
    */
-  public void report() {
+  public void sendHeartbeatNow() {
     signal.wake();
   }
 
@@ -161,17 +161,17 @@ public final class BrokerLifecycle implements AutoCloseable {
    * Handles a new metadata image. Wakes the lifecycle thread if this broker's registration or
    * cordoned directories have changed, and completes the join once the broker is unfenced.
    */
-  private void see(ClusterImage image) {
+  private void onImage(ClusterImage image) {
     Optional<BrokerImage> now = image.broker(self.id());
-    if (!now.equals(known) || !files.cordoned().equals(cordoned)) {
+    if (!now.equals(known) || !files.cordonedDirectories().equals(cordoned)) {
       known = now;
       signal.wake();
     }
     now.filter(each -> each.incarnation().equals(self.incarnation()) && !each.fenced())
-        .ifPresent(this::takesPart);
+        .ifPresent(this::markJoined);
   }
 
-  private void takesPart(BrokerImage broker) {
+  private void markJoined(BrokerImage broker) {
     if (joined.complete(Optional.empty())) {
       LOG.info("This broker has joined the cluster, with broker epoch {}", broker.epoch());
     }
@@ -182,15 +182,15 @@ public final class BrokerLifecycle implements AutoCloseable {
       if (epoch == NONE) {
         register();
       } else {
-        if (!knowsOfRegistration()) {
+        if (!isRegistrationInImage()) {
           signal.pause(settings.heartbeatIntervalMs() * MILLISECOND_NANOS);
         }
-        beat();
+        sendHeartbeat();
       }
     }
   }
 
-  private boolean knowsOfRegistration() {
+  private boolean isRegistrationInImage() {
     return controller.image().broker(self.id()).filter(each -> each.epoch() >= epoch).isPresent();
   }
 
@@ -203,27 +203,27 @@ public final class BrokerLifecycle implements AutoCloseable {
    * copy at the next start.
    */
   private void register() {
-    if (!isNoted(() -> files.beginRegistration(self.incarnation()))) {
+    if (!tryWriteToDirectories(() -> files.beginRegistration(self.incarnation()))) {
       return;
     }
     Optional<BrokerRegistrationResponseData> response =
-        ask(registration(), BrokerRegistrationResponseData.class);
+        sendToController(registration(), BrokerRegistrationResponseData.class);
     Errors error = response.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);
     switch (error) {
-      case NONE -> registered(response.orElseThrow().brokerEpoch());
+      case NONE -> onRegistered(response.orElseThrow().brokerEpoch());
       case INCONSISTENT_CLUSTER_ID ->
-          refused("this node belongs to cluster %s, and they do not".formatted(self.clusterId()));
+          onRegistrationRefused("this node belongs to cluster %s, and they do not".formatted(self.clusterId()));
       case UNSUPPORTED_VERSION ->
-          refused(
+          onRegistrationRefused(
               "the cluster uses a feature level that this release does not support; start"
                   + " the release that the other nodes run");
       case INVALID_REQUEST, INVALID_REGISTRATION, UNKNOWN_SERVER_ERROR ->
-          refused("they refuse its registration: " + error.message());
+          onRegistrationRefused("they refuse its registration: " + error.message());
       case DUPLICATE_BROKER_REGISTRATION -> waitForEarlierSession();
       default -> {
         // The first failures are not logged: the controllers may still be starting.
-        if (world.clock().nanoTime() - beganNanos >= PATIENCE_NANOS) {
-          logNowAndThen(
+        if (world.clock().nanoTime() - beganNanos >= QUIET_STARTUP_NANOS) {
+          warnRateLimited(
               "This broker cannot register: "
                   + response.map(told -> error.message()).orElseGet(responses::failure));
         }
@@ -240,7 +240,7 @@ public final class BrokerLifecycle implements AutoCloseable {
   private void waitForEarlierSession() {
     long sessionNanos = settings.sessionTimeoutMs() * MILLISECOND_NANOS;
     if (world.clock().nanoTime() - beganNanos > 2 * sessionNanos) {
-      logNowAndThen("Another node with node.id=%s seems to be running".formatted(self.id()));
+      warnRateLimited("Another node with node.id=%s seems to be running".formatted(self.id()));
     } else if (!waitsForSession) {
       waitsForSession = true;
       LOG.info(
@@ -254,39 +254,39 @@ public final class BrokerLifecycle implements AutoCloseable {
    * Handles a successful registration. Records the new broker epoch in the data directories before
    * the first heartbeat, after which the broker may become a leader.
    */
-  private void registered(long newEpoch) {
-    if (isNoted(() -> files.useWithEpoch(newEpoch))) {
+  private void onRegistered(long newEpoch) {
+    if (tryWriteToDirectories(() -> files.recordBrokerEpoch(newEpoch))) {
       epoch = newEpoch;
       previousEpoch = newEpoch;
-      see(controller.image());
+      onImage(controller.image());
     }
   }
 
-  private interface Noting {
+  private interface DirectoryWrite {
     void run() throws IOException;
   }
 
-  private boolean isNoted(Noting noting) {
+  private boolean tryWriteToDirectories(DirectoryWrite noting) {
     try {
       noting.run();
       return true;
     } catch (IOException | KafkaStorageException e) {
-      logNowAndThen(
+      warnRateLimited(
           "This broker cannot record its registration in its data directories: " + e.getMessage());
       signal.pause(RETRY_NANOS);
       return false;
     }
   }
 
-  private void refused(String why) {
+  private void onRegistrationRefused(String why) {
     String sentence = "The other nodes reject this broker: " + why;
     if (!joined.complete(Optional.of(sentence))) {
-      logNowAndThen(sentence);
+      warnRateLimited(sentence);
     }
     signal.pause(REPEAT_LOG_NANOS);
   }
 
-  private void logNowAndThen(String sentence) {
+  private void warnRateLimited(String sentence) {
     if (repeated.isDue("registration")) {
       LOG.warn("{}; trying again", sentence);
     }
@@ -318,14 +318,14 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setListeners(listeners)
             .setFeatures(features)
             .setRack(self.rack().orElse(null))
-            .setLogDirs(notedDirectories())
+            .setLogDirs(directoriesToRegister())
             .setPreviousBrokerEpoch(previousEpoch);
-    MembershipFields.addUsedEpoch(request, files.usedWithEpoch(), files.begunRegistrations());
+    MembershipFields.addUsedEpoch(request, files.lastUsedEpoch(), files.begunRegistrations());
     files
         .deferredFsyncTopics()
         .ifPresent(topics -> MembershipFields.addUnflushedTopics(request, topics));
-    StaleDirectories.in(request, files.usedEarlier());
-    if (files.restored().isAny()) {
+    StaleDirectories.addTo(request, files.directoriesWithOlderEpoch());
+    if (files.restored().hasMarkedDirectory()) {
       TaggedField.RESTORED.mark(request);
     }
     return request;
@@ -336,8 +336,8 @@ public final class BrokerLifecycle implements AutoCloseable {
    * directory cannot record this registration, so if it were listed, it would look like an old copy
    * after its repair.
    */
-  private List<Uuid> notedDirectories() {
-    Set<Uuid> failed = files.failed();
+  private List<Uuid> directoriesToRegister() {
+    Set<Uuid> failed = files.failedDirectories();
     List<Uuid> noted = self.directories().stream().filter(each -> !failed.contains(each)).toList();
     // An empty list would mean that the directories are not known.
     return noted.isEmpty() ? self.directories() : noted;
@@ -345,9 +345,9 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   // --- heartbeats
 
-  private void beat() {
+  private void sendHeartbeat() {
     Health now = health.get();
-    cordoned = files.cordoned();
+    cordoned = files.cordonedDirectories();
     BrokerHeartbeatRequestData report =
         new BrokerHeartbeatRequestData()
             .setBrokerId(self.id())
@@ -358,18 +358,18 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setOfflineLogDirs(now.offlineDirectories())
             .setCordonedLogDirs(cordoned);
     MembershipFields.addFullDirectories(report, now.fullDirectories());
-    if (knowsOfRegistration()) {
-      files.restored().see(controller.image(), self.id());
+    if (isRegistrationInImage()) {
+      files.restored().removeMarksIfInSync(controller.image(), self.id());
     }
-    if (files.restored().isAny()) {
+    if (files.restored().hasMarkedDirectory()) {
       TaggedField.RESTORED.mark(report);
     }
-    Optional<BrokerHeartbeatResponseData> response = ask(report, BrokerHeartbeatResponseData.class);
+    Optional<BrokerHeartbeatResponseData> response = sendToController(report, BrokerHeartbeatResponseData.class);
     Errors error = response.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);
     switch (error) {
       case NONE -> {
         lastResponseNanos = world.clock().nanoTime();
-        signal.pause(heard(response.orElseThrow(), now));
+        signal.pause(handleHeartbeatResponse(response.orElseThrow(), now));
       }
       case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> {
         LOG.info(
@@ -379,7 +379,7 @@ public final class BrokerLifecycle implements AutoCloseable {
         epoch = NONE;
       }
       default -> {
-        checkNoResponse();
+        allowShutdownIfControllerSilent();
         signal.pause(RETRY_NANOS);
       }
     }
@@ -389,24 +389,24 @@ public final class BrokerLifecycle implements AutoCloseable {
    * Handles a successful heartbeat response, and returns the pause before the next heartbeat in
    * nanoseconds.
    */
-  private long heard(BrokerHeartbeatResponseData response, Health reported) {
+  private long handleHeartbeatResponse(BrokerHeartbeatResponseData response, Health reported) {
     if (response.shouldShutDown()) {
       released.complete(null);
     }
     boolean wantsIn = !reported.isHung() && !wantShutDown;
     boolean waits = wantsIn ? response.isFenced() : wantShutDown && !response.shouldShutDown();
-    return waits ? IMPATIENT_NANOS : settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
+    return waits ? FAST_HEARTBEAT_NANOS : settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
   }
 
-  private void checkNoResponse() {
+  private void allowShutdownIfControllerSilent() {
     long dueNanos = lastResponseNanos + settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
     if (wantShutDown && world.clock().nanoTime() - dueNanos > NO_RESPONSE_NANOS) {
       released.complete(null);
     }
   }
 
-  private <A> Optional<A> ask(ApiMessage request, Class<A> response) {
-    return responses.await(() -> activeController.ask(request, timeoutMs()), response);
+  private <A> Optional<A> sendToController(ApiMessage request, Class<A> response) {
+    return responses.await(() -> activeController.send(request, timeoutMs()), response);
   }
 
   private int timeoutMs() {
@@ -425,7 +425,7 @@ public final class BrokerLifecycle implements AutoCloseable {
       wantShutDown = true;
       signal.wake();
       Signal leaving = new Signal(world);
-      leaving.await(released, LEAVE_NANOS);
+      leaving.await(released, CONTROLLED_SHUTDOWN_NANOS);
       if (!released.isDone()) {
         LOG.warn(
             "This broker stops before other brokers have taken over all partitions that it leads");

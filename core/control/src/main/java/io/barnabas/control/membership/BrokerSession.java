@@ -28,7 +28,7 @@ final class BrokerSession {
    * How many times a session may be extended by a whole timeout because most brokers are late at
    * once. With the default timeout, the extended session lasts as long as a session in Kafka.
    */
-  private static final int MAX_DOUBTS = 2;
+  private static final int MAX_EXTENSIONS = 2;
 
   private static final int REFUSALS_PER_WARNING = 100;
 
@@ -36,7 +36,7 @@ final class BrokerSession {
   private final long timeoutNanos;
 
   /** The time of the last heartbeat, or of the session's beginning. */
-  private long heardNanos;
+  private long lastHeartbeatNanos;
 
   private long deadlineNanos;
   private OptionalLong connection = OptionalLong.empty();
@@ -45,7 +45,7 @@ final class BrokerSession {
   private boolean heard;
   private boolean disconnected;
   private int graces;
-  private int doubts;
+  private int extensions;
   private int refusals;
 
   /**
@@ -55,7 +55,7 @@ final class BrokerSession {
   BrokerSession(long epoch, long nowNanos, long timeoutNanos) {
     this.epoch = epoch;
     this.timeoutNanos = timeoutNanos;
-    heardNanos = nowNanos;
+    lastHeartbeatNanos = nowNanos;
     deadlineNanos = nowNanos + timeoutNanos;
   }
 
@@ -74,7 +74,7 @@ final class BrokerSession {
 
   /** Returns the cause to record when the broker is fenced at the end of this session. */
   Cause cause(int broker) {
-    long silentNanos = cause == Cause.Type.SESSION_TIMEOUT ? (1 + doubts) * timeoutNanos : 0;
+    long silentNanos = cause == Cause.Type.SESSION_TIMEOUT ? (1 + extensions) * timeoutNanos : 0;
     return Cause.of(cause, broker, TimeUnit.NANOSECONDS.toMillis(silentNanos), 0);
   }
 
@@ -86,11 +86,11 @@ final class BrokerSession {
     return address;
   }
 
-  void acceptsAt(InetSocketAddress found) {
+  void setProbeAddress(InetSocketAddress found) {
     address = Optional.of(found);
   }
 
-  boolean isHeard() {
+  boolean hasReceivedHeartbeat() {
     return heard;
   }
 
@@ -98,7 +98,7 @@ final class BrokerSession {
    * Returns whether the broker's process may have ended: it has sent no heartbeat in this session,
    * or has disconnected since its last heartbeat.
    */
-  boolean isOutOfTouch() {
+  boolean isDisconnectedOrNeverConnected() {
     return !heard || disconnected;
   }
 
@@ -106,8 +106,8 @@ final class BrokerSession {
    * Returns whether the broker has disconnected, or has sent no heartbeat at all although the
    * session is at least {@code nanos} old.
    */
-  boolean isMissedAfter(long nanos, long nowNanos) {
-    return disconnected || (!heard && nowNanos - heardNanos >= nanos);
+  boolean isPresumedGoneAfter(long nanos, long nowNanos) {
+    return disconnected || (!heard && nowNanos - lastHeartbeatNanos >= nanos);
   }
 
   /**
@@ -115,14 +115,14 @@ final class BrokerSession {
    * that its process has ended.
    */
   boolean isLate(long nowNanos) {
-    return cause == Cause.Type.SESSION_TIMEOUT && nowNanos - heardNanos > timeoutNanos / 2;
+    return cause == Cause.Type.SESSION_TIMEOUT && nowNanos - lastHeartbeatNanos > timeoutNanos / 2;
   }
 
   /**
    * Records a heartbeat, which renews the session for a full timeout.
    * @param by the ID of the heartbeat's connection; empty if the broker is this node
    */
-  void hear(OptionalLong by, long nowNanos) {
+  void recordHeartbeat(OptionalLong by, long nowNanos) {
     // A heartbeat may be read late from a connection that the broker has replaced.
     if (by.orElse(-1) > connection.orElse(-1)) {
       connection = by;
@@ -130,9 +130,9 @@ final class BrokerSession {
     heard = true;
     disconnected = false;
     graces = 0;
-    doubts = 0;
+    extensions = 0;
     cause = Cause.Type.SESSION_TIMEOUT;
-    heardNanos = nowNanos;
+    lastHeartbeatNanos = nowNanos;
     deadlineNanos = nowNanos + timeoutNanos;
   }
 
@@ -163,7 +163,7 @@ final class BrokerSession {
    * Postpones the session's deadline by a pause of this node that has just ended, during which no
    * heartbeats could be read.
    */
-  void excuse(long pauseNanos, long nowNanos) {
+  void extendForControllerPause(long pauseNanos, long nowNanos) {
     long leftNanos = Math.min(deadlineNanos - nowNanos + pauseNanos, timeoutNanos);
     if (leftNanos < GRACE_NANOS && graces < MAX_GRACES) {
       graces++;
@@ -177,10 +177,10 @@ final class BrokerSession {
    * fault. Returns false if the session has already been extended the maximum number of times.
    */
   boolean extend(long nowNanos) {
-    if (doubts == MAX_DOUBTS) {
+    if (extensions == MAX_EXTENSIONS) {
       return false;
     }
-    doubts++;
+    extensions++;
     deadlineNanos = nowNanos + timeoutNanos;
     return true;
   }
@@ -191,7 +191,7 @@ final class BrokerSession {
    * @return whether to log the failure. The first failures are not logged, because another
    * controller may be taking over, and later ones only rarely
    */
-  boolean endAgain(long nanos) {
+  boolean scheduleFencingRetry(long nanos) {
     deadlineNanos = nanos;
     refusals++;
     return refusals % REFUSALS_PER_WARNING == REFUSALS_PER_WARNING / 2;

@@ -65,7 +65,7 @@ public final class BrokerSessions implements AutoCloseable {
 
   // Only the session thread uses the pause detector. Its checks must not be delayed by buffered
   // writes of other threads.
-  private final PauseDetector standstill = new PauseDetector();
+  private final PauseDetector pauseDetector = new PauseDetector();
 
   // The monitor guards the following fields.
   private final Map<Integer, BrokerSession> sessions = new HashMap<>();
@@ -89,10 +89,10 @@ public final class BrokerSessions implements AutoCloseable {
     missedNanos = heartbeatIntervalMs * MILLISECOND_NANOS + BrokerSession.GRACE_NANOS;
     monitor = world.threads().newMonitor();
     thread = world.threads().startPlatform("barnabas-broker-sessions", this::run);
-    controller.onLeadership(this::led);
+    controller.onLeadership(this::onLeadershipChange);
   }
 
-  private void led(Leadership leadership) {
+  private void onLeadershipChange(Leadership leadership) {
     ClusterImage image = controller.image();
     long now = world.clock().nanoTime();
     List<MetadataRecord.BrokerImage> unfenced = new ArrayList<>();
@@ -135,19 +135,19 @@ public final class BrokerSessions implements AutoCloseable {
         .findRefusal(
             address,
             cause == Cause.Type.CONNECTION_LOST ? AFTER_DISCONNECT_MS : AFTER_ELECTION_MS,
-            () -> monitor.locked(() -> outOfTouch(broker, epoch).isPresent()),
+            () -> monitor.locked(() -> sessionWithoutConnection(broker, epoch).isPresent()),
             () ->
                 monitor.update(
-                    () -> outOfTouch(broker, epoch).ifPresent(it -> it.endBy(endNanos, cause))));
+                    () -> sessionWithoutConnection(broker, epoch).ifPresent(it -> it.endBy(endNanos, cause))));
   }
 
   /**
    * Returns the session of this broker registration if the broker has disconnected or has not sent
    * a heartbeat yet. The caller holds the monitor.
    */
-  private Optional<BrokerSession> outOfTouch(int broker, long epoch) {
+  private Optional<BrokerSession> sessionWithoutConnection(int broker, long epoch) {
     return Optional.ofNullable(sessions.get(broker))
-        .filter(session -> session.epoch() == epoch && session.isOutOfTouch());
+        .filter(session -> session.epoch() == epoch && session.isDisconnectedOrNeverConnected());
   }
 
   /**
@@ -158,12 +158,12 @@ public final class BrokerSessions implements AutoCloseable {
   private void findAddress(MetadataRecord.BrokerImage broker, BrokerSession session) {
     self.peerAddress(broker.endpoints())
         .ifPresentOrElse(
-            session::acceptsAt,
+            session::setProbeAddress,
             () ->
                 new PortProbe(world)
                     .findAccepting(
                         broker.endpoints(),
-                        address -> monitor.runLocked(() -> session.acceptsAt(address))));
+                        address -> monitor.runLocked(() -> session.setProbeAddress(address))));
   }
 
   /**
@@ -172,7 +172,7 @@ public final class BrokerSessions implements AutoCloseable {
    * @param broker the broker's newest registration
    * @param connection the ID of the heartbeat's connection; empty if the broker is this node
    */
-  void heard(MetadataRecord.BrokerImage broker, OptionalLong connection) {
+  void recordHeartbeat(MetadataRecord.BrokerImage broker, OptionalLong connection) {
     long now = world.clock().nanoTime();
     monitor.lock();
     try {
@@ -182,10 +182,10 @@ public final class BrokerSessions implements AutoCloseable {
           session = session(broker.epoch(), now);
           sessions.put(broker.id(), session);
         }
-        if (!session.isHeard() && connection.isPresent()) {
+        if (!session.hasReceivedHeartbeat() && connection.isPresent()) {
           findAddress(broker, session);
         }
-        session.hear(connection, now);
+        session.recordHeartbeat(connection, now);
         monitor.signalAll();
       }
     } finally {
@@ -214,14 +214,14 @@ public final class BrokerSessions implements AutoCloseable {
    * time is allowed for this node's own ID, because only this process can have its files and its
    * address.
    */
-  boolean isMissed(int broker, long epoch) {
+  boolean isPresumedGone(int broker, long epoch) {
     long now = world.clock().nanoTime();
     monitor.lock();
     try {
       BrokerSession session = sessions.get(broker);
       return session != null
           && session.epoch() == epoch
-          && session.isMissedAfter(broker == self.id() ? 0 : missedNanos, now);
+          && session.isPresumedGoneAfter(broker == self.id() ? 0 : missedNanos, now);
     } finally {
       monitor.unlock();
     }
@@ -231,10 +231,10 @@ public final class BrokerSessions implements AutoCloseable {
    * Returns the brokers with a session that have sent no heartbeat since this controller became
    * active.
    */
-  Set<Integer> unheard() {
+  Set<Integer> brokersWithoutHeartbeat() {
     return monitor.locked(() ->
         sessions.entrySet().stream()
-            .filter(each -> !each.getValue().isHeard())
+            .filter(each -> !each.getValue().hasReceivedHeartbeat())
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet()));
   }
@@ -242,7 +242,7 @@ public final class BrokerSessions implements AutoCloseable {
   /**
    * Removes a broker's session if it belongs to a registration other than the one with this epoch.
    */
-  void replaced(int broker, long epoch) {
+  void removeReplacedSession(int broker, long epoch) {
     monitor.lock();
     try {
       BrokerSession session = sessions.get(broker);
@@ -272,15 +272,15 @@ public final class BrokerSessions implements AutoCloseable {
   // --- the session thread
 
   private void run() {
-    while (awaitLook()) {
+    while (awaitNextCheck()) {
       if (monitor.locked(this::hasAnyEnded)) {
         // Virtual threads read the heartbeats, so let one run first. Any delay in scheduling it
         // counts as a pause of this node.
         world.threads().startVirtual("heartbeats-first", () -> {}).join();
       }
       long now = world.clock().nanoTime();
-      long pauseNanos = standstill.atLook(now);
-      Map<Integer, BrokerSession> ended = monitor.locked(() -> takeEnded(pauseNanos, now));
+      long pauseNanos = pauseDetector.measurePauseNanos(now);
+      Map<Integer, BrokerSession> ended = monitor.locked(() -> removeEndedSessions(pauseNanos, now));
       if (!ended.isEmpty()) {
         fence(ended);
       }
@@ -297,7 +297,7 @@ public final class BrokerSessions implements AutoCloseable {
    * Blocks until a session may have ended, or the next check for a pause of this process is due.
    * Returns false once this object is closed.
    */
-  private boolean awaitLook() {
+  private boolean awaitNextCheck() {
     monitor.lock();
     try {
       while (sessions.isEmpty() && !closed) {
@@ -306,7 +306,7 @@ public final class BrokerSessions implements AutoCloseable {
       sessions.values().stream()
           .mapToLong(BrokerSession::deadlineNanos)
           .min()
-          .ifPresent(due -> monitor.awaitUntil(standstill.lookBy(world.clock().nanoTime(), due)));
+          .ifPresent(due -> monitor.awaitUntil(pauseDetector.planNextCheckNanos(world.clock().nanoTime(), due)));
       return !closed;
     } finally {
       monitor.unlock();
@@ -318,14 +318,14 @@ public final class BrokerSessions implements AutoCloseable {
     return sessions.values().stream().anyMatch(session -> session.hasEnded(now));
   }
 
-  private Map<Integer, BrokerSession> takeEnded(long pauseNanos, long now) {
+  private Map<Integer, BrokerSession> removeEndedSessions(long pauseNanos, long now) {
     if (pauseNanos > 0) {
-      sessions.values().forEach(session -> session.excuse(pauseNanos, now));
+      sessions.values().forEach(session -> session.extendForControllerPause(pauseNanos, now));
     }
-    boolean doubtsItself = areMostLate(now);
+    boolean mayBeOwnFault = areMostLate(now);
     Map<Integer, BrokerSession> ended = new HashMap<>();
     sessions.forEach((broker, session) -> {
-      if (session.hasEnded(now) && !(doubtsItself && session.isLate(now) && session.extend(now))) {
+      if (session.hasEnded(now) && !(mayBeOwnFault && session.isLate(now) && session.extend(now))) {
         ended.put(broker, session);
       }
     });
@@ -366,7 +366,7 @@ public final class BrokerSessions implements AutoCloseable {
       if (active) {
         world.tasks().of(ControlDeclarations.FENCING).failed(String.valueOf(failure.getMessage()));
         ended.forEach((broker, session) -> {
-          if (session.endAgain(next)) {
+          if (session.scheduleFencingRetry(next)) {
             LOG.warn(
                 "Broker {} is gone, but cannot be fenced, so it may still lead partitions;"
                     + " trying again: {}",

@@ -70,7 +70,7 @@ public final class ControllerRegistrar implements AutoCloseable {
   private void register() {
     signal.clearAbandoned();
     Optional<? extends ApiMessage> response =
-        signal.await(activeController.ask(request(), TIMEOUT_MS), TIMEOUT_MS * MILLISECOND_NANOS);
+        signal.await(activeController.send(request(), TIMEOUT_MS), TIMEOUT_MS * MILLISECOND_NANOS);
     if (response.isPresent() && response.get() instanceof ControllerRegistrationResponseData told) {
       Errors error = Errors.forCode(told.errorCode());
       if (error == Errors.NONE) {

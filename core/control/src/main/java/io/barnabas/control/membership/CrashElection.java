@@ -116,13 +116,13 @@ public final class CrashElection implements AutoCloseable {
   private void run() {
     long pauseNanos = MIN_PAUSE_NANOS;
     while (!signal.isClosed()) {
-      follow(isActive ? controller.image() : ClusterImage.empty(""));
-      takeResponses();
+      updateComparisons(isActive ? controller.image() : ClusterImage.empty(""));
+      collectResponses();
       if (comparisons.isEmpty()) {
         signal.pause();
         pauseNanos = MIN_PAUSE_NANOS;
-      } else if (!elect()) {
-        ask();
+      } else if (!electDueLeaders()) {
+        requestLogReports();
         pauseNanos =
             signal.pause(pauseNanos) ? MIN_PAUSE_NANOS : Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
       }
@@ -134,7 +134,7 @@ public final class CrashElection implements AutoCloseable {
    * comparisons that are obsolete. Only topics that have changed are searched.
    */
   @SuppressWarnings("ReferenceEquality") // An unchanged topic is the same object in successive images.
-  private void follow(ClusterImage next) {
+  private void updateComparisons(ClusterImage next) {
     comparisons
         .values()
         .removeIf(each ->
@@ -160,7 +160,7 @@ public final class CrashElection implements AutoCloseable {
     image = next;
   }
 
-  private void takeResponses() {
+  private void collectResponses() {
     for (int broker : List.copyOf(requests.keySet())) {
       Request request = Objects.requireNonNull(requests.get(broker));
       if (request.response().isDone()) {
@@ -182,14 +182,14 @@ public final class CrashElection implements AutoCloseable {
   private Map<Integer, ReplicaLog> logsOf(Comparison comparison) {
     Map<Integer, ReplicaLog> logs = new HashMap<>();
     comparison.reports.forEach((broker, report) -> {
-      if (running(broker).filter(it -> it.epoch() == report.brokerEpoch()).isPresent()) {
+      if (unfencedBroker(broker).filter(it -> it.epoch() == report.brokerEpoch()).isPresent()) {
         logs.put(broker, report.log());
       }
     });
     return logs;
   }
 
-  private Optional<BrokerImage> running(int broker) {
+  private Optional<BrokerImage> unfencedBroker(int broker) {
     return image.broker(broker).filter(it -> !it.fenced());
   }
 
@@ -197,23 +197,23 @@ public final class CrashElection implements AutoCloseable {
    * Asks each unfenced broker about those logs under comparison that it has not reported as intact
    * yet.
    */
-  private void ask() {
+  private void requestLogReports() {
     Map<Integer, List<Comparison>> missing = new TreeMap<>();
     for (Comparison each : comparisons.values()) {
       Map<Integer, ReplicaLog> logs = logsOf(each);
       for (int broker : each.partition.state().replicas()) {
         ReplicaLog log = logs.get(broker);
         if ((log == null || !log.isIntact())
-            && running(broker).isPresent()
+            && unfencedBroker(broker).isPresent()
             && !requests.containsKey(broker)) {
           missing.computeIfAbsent(broker, _ -> new ArrayList<>()).add(each);
         }
       }
     }
-    missing.forEach(this::ask);
+    missing.forEach(this::requestLogReports);
   }
 
-  private void ask(int broker, List<Comparison> missing) {
+  private void requestLogReports(int broker, List<Comparison> missing) {
     List<Comparison> some =
         missing.stream()
             .sorted(Comparator.comparingLong(each -> each.askedIn.getOrDefault(broker, 0L)))
@@ -227,9 +227,9 @@ public final class CrashElection implements AutoCloseable {
             .map(each -> each.partition.name())
             .collect(Collectors.toSet());
     var response =
-        replicas.askInEpoch(
+        replicas.requestLogEndsInCurrentEpoch(
             image, broker, some.stream().map(each -> each.partition).toList(), TIMEOUT_MS);
-    requests.put(broker, new Request(running(broker).orElseThrow().epoch(), some, response));
+    requests.put(broker, new Request(unfencedBroker(broker).orElseThrow().epoch(), some, response));
     var _ =
         response.thenAccept(logs -> {
           if (logs.entrySet().stream()
@@ -243,7 +243,7 @@ public final class CrashElection implements AutoCloseable {
    * Submits the elections that the reports so far allow, waits for the result, and returns whether
    * any partition got a leader.
    */
-  private boolean elect() {
+  private boolean electDueLeaders() {
     List<ElectCompared.Choice> choices =
         comparisons.values().stream()
             .flatMap(each -> choose(each).stream())
@@ -265,11 +265,11 @@ public final class CrashElection implements AutoCloseable {
     // A log in another directory than the metadata names may be an older copy.
     logs.keySet()
         .removeIf(broker ->
-            Elections.isGone(
-                state.directoryOf(broker), running(broker).orElseThrow().directories()));
+            Elections.isDirectoryGone(
+                state.directoryOf(broker), unfencedBroker(broker).orElseThrow().directories()));
     long now = world.clock().nanoTime();
     if (comparison.firstReportNanos.isEmpty()
-        && logs.keySet().stream().anyMatch(state::isReliedOn)) {
+        && logs.keySet().stream().anyMatch(state::isInIsrOrElr)) {
       comparison.firstReportNanos = OptionalLong.of(now);
     }
     List<Integer> awaited =
@@ -281,14 +281,14 @@ public final class CrashElection implements AutoCloseable {
             .filter(broker -> !RebootstrappedBrokers.isGivenUp(image.broker(broker).orElseThrow()))
             .toList();
     long limitNanos =
-        awaited.stream().anyMatch(state::isReliedOn)
+        awaited.stream().anyMatch(state::isInIsrOrElr)
             ? waitNanos
             : Math.min(waitNanos, OUT_OF_SYNC_WAIT_NANOS);
     boolean isTimeUp = now - comparison.firstReportNanos.orElse(now) >= limitNanos;
     boolean isMirrored = image.mirrors().topic(partition.topic().id()).isPresent();
     List<AlterPartition.Member> newest =
-        LogComparison.newest(state, logs, awaited.isEmpty(), isTimeUp, isMirrored).stream()
-            .map(broker -> new AlterPartition.Member(broker, running(broker).orElseThrow().epoch()))
+        LogComparison.leadersAfterCrash(state, logs, awaited.isEmpty(), isTimeUp, isMirrored).stream()
+            .map(broker -> new AlterPartition.Member(broker, unfencedBroker(broker).orElseThrow().epoch()))
             .toList();
     return newest.isEmpty()
         ? Optional.empty()

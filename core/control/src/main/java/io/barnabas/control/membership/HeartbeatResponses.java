@@ -3,7 +3,7 @@ package io.barnabas.control.membership;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.cluster.BrokerHeartbeat;
-import io.barnabas.metadata.cluster.BrokerHeartbeat.Heard;
+import io.barnabas.metadata.cluster.BrokerHeartbeat.Response;
 import io.barnabas.world.Clock;
 import java.util.Optional;
 import java.util.Set;
@@ -37,8 +37,8 @@ final class HeartbeatResponses {
     this.controller = controller;
   }
 
-  CompletableFuture<Heard> to(BrokerHeartbeat heartbeat, ClusterImage image) {
-    Optional<Heard> present = heartbeat.undecided(image);
+  CompletableFuture<Response> respondTo(BrokerHeartbeat heartbeat, ClusterImage image) {
+    Optional<Response> present = heartbeat.provisionalResponse(image);
     if (present.isEmpty() || heartbeat.wantShutDown()) {
       return controller.submit(heartbeat);
     }
@@ -46,7 +46,7 @@ final class HeartbeatResponses {
         || !changing.add(heartbeat.id())) {
       return CompletableFuture.completedFuture(present.get());
     }
-    CompletableFuture<Heard> response =
+    CompletableFuture<Response> response =
         controller.submit(heartbeat).whenComplete((_, _) -> changing.remove(heartbeat.id())).copy();
     Clock.Timer timer = clock.schedule(COMMIT_NANOS, () -> response.complete(present.get()));
     return response.whenComplete((_, _) -> timer.cancel());

@@ -43,14 +43,14 @@ public final class LogComparison {
   /**
    * Returns the replicas that may lead a partition whose logs are compared after a crash, or an
    * empty list if none may yet.
-   * @param areAllIn whether every replica that may still have records has reported
+   * @param haveAllReported whether every replica that may still have records has reported
    * @param isTimeUp whether the wait for further reports is over
    * @param isMirrored whether the log has the leader epochs of another cluster
    */
-  static List<Integer> newest(
+  static List<Integer> leadersAfterCrash(
       PartitionImage partition,
       Map<Integer, ReplicaLog> logs,
-      boolean areAllIn,
+      boolean haveAllReported,
       boolean isTimeUp,
       boolean isMirrored) {
     List<Integer> intact =
@@ -61,13 +61,13 @@ public final class LogComparison {
                     && log(logs, broker).isIntact())
             .toList();
     if (!hasCrashed(partition)) {
-      return areAllIn || isTimeUp
-          ? insteadOfOutdated(partition, logs, intact, areAllIn)
+      return haveAllReported || isTimeUp
+          ? replacementForOutdatedLeader(partition, logs, intact, haveAllReported)
           : List.of();
     }
-    List<Integer> candidates = intact.stream().filter(partition::isReliedOn).toList();
+    List<Integer> candidates = intact.stream().filter(partition::isInIsrOrElr).toList();
     // Each candidate should have all acknowledged records, so two of them outweigh one bad disk.
-    if (candidates.isEmpty() || !(candidates.size() > 1 || areAllIn || isTimeUp)) {
+    if (candidates.isEmpty() || !(candidates.size() > 1 || haveAllReported || isTimeUp)) {
       return List.of();
     }
     ReplicaLog bestLog = log(logs, withNewestRecord(candidates, logs).getFirst());
@@ -83,7 +83,7 @@ public final class LogComparison {
             .filter(broker -> log(logs, broker).startOffset() >= bestLog.startOffset())
             .toList();
     return longer.isEmpty()
-        ? best(partition, candidates, logs)
+        ? newestOrEmptiedReplicas(partition, candidates, logs)
         : withNewestRecord(longer, logs).subList(0, 1);
   }
 
@@ -93,11 +93,11 @@ public final class LogComparison {
    * proved offset. A follower that has restarted may know only an older high watermark, so once all
    * replicas have reported, a long enough log suffices.
    */
-  private static List<Integer> insteadOfOutdated(
+  private static List<Integer> replacementForOutdatedLeader(
       PartitionImage partition,
       Map<Integer, ReplicaLog> logs,
       List<Integer> intact,
-      boolean areAllIn) {
+      boolean haveAllReported) {
     OptionalLong proved =
         partition.isr().stream()
             .map(logs::get)
@@ -112,7 +112,7 @@ public final class LogComparison {
         longEnough.stream()
             .filter(broker -> log(logs, broker).highWatermark() >= proved.orElseThrow())
             .toList();
-    return withNewestRecord(committed.isEmpty() && areAllIn ? longEnough : committed, logs).stream()
+    return withNewestRecord(committed.isEmpty() && haveAllReported ? longEnough : committed, logs).stream()
         .limit(1)
         .toList();
   }
@@ -140,11 +140,11 @@ public final class LogComparison {
    */
   public static Optional<ElectLeaders.Choice> forUncleanElection(
       PartitionImage partition, Map<Integer, ReplicaLog> logs) {
-    if (!isWaiting(partition, logs)) {
+    if (!isUnserved(partition, logs)) {
       return Optional.empty();
     }
     List<Integer> reported = partition.replicas().stream().filter(logs::containsKey).toList();
-    return best(partition, reported, logs).stream()
+    return newestOrEmptiedReplicas(partition, reported, logs).stream()
         .min(
             Comparator.comparing((Integer broker) ->
                     log(logs, broker).isDamaged() || partition.needsRepair(broker))
@@ -158,7 +158,7 @@ public final class LogComparison {
    * Returns whether a partition is not served, because it has no leader or its leader waits to
    * compare an ambiguous tail with other replicas.
    */
-  public static boolean isWaiting(PartitionImage partition, Map<Integer, ReplicaLog> logs) {
+  public static boolean isUnserved(PartitionImage partition, Map<Integer, ReplicaLog> logs) {
     ReplicaLog leaders = logs.get(partition.leader());
     return partition.leader() == PartitionImage.NO_LEADER
         || (leaders != null
@@ -171,12 +171,12 @@ public final class LogComparison {
    * log of the ISR or the ELR whose records were all deleted has no leader epoch, but is returned
    * instead if the others have only those deleted records.
    */
-  static List<Integer> best(
+  static List<Integer> newestOrEmptiedReplicas(
       PartitionImage partition, List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
     List<Integer> newest = withNewestRecord(brokers, logs);
     List<Integer> emptied =
         brokers.stream()
-            .filter(partition::isReliedOn)
+            .filter(partition::isInIsrOrElr)
             .filter(broker ->
                 newest.stream()
                     .allMatch(

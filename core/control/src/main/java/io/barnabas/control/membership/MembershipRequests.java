@@ -61,9 +61,9 @@ public final class MembershipRequests {
    * The brokers whose latest heartbeat said that their files were restored from a backup, as a map
    * from broker ID to broker epoch.
    */
-  private final Map<Integer, Long> restored = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> restoredBrokers = new ConcurrentHashMap<>();
 
-  private volatile Runnable onNews = () -> {};
+  private volatile Runnable onBrokerRegisteredOrRestored = () -> {};
 
   public MembershipRequests(
       World world, Controller controller, BrokerSessions sessions, ReplicaEndOffsets replicas) {
@@ -73,7 +73,7 @@ public final class MembershipRequests {
     this.sessions = sessions;
     controller.onLeadership(leadership -> {
       if (!leadership.active()) {
-        restored.clear();
+        restoredBrokers.clear();
       }
     });
   }
@@ -120,10 +120,10 @@ public final class MembershipRequests {
           .submit(command)
           .whenComplete((registered, failure) -> {
             if (failure == null) {
-              tellOfOldFiles(request, command, before.broker(request.brokerId()));
-              warnOfNewMinimum(before, controller.image());
-              sessions.replaced(request.brokerId(), registered.epoch());
-              onNews.run();
+              logOldFiles(request, command, before.broker(request.brokerId()));
+              warnOfNewMinInsyncReplicas(before, controller.image());
+              sessions.removeReplacedSession(request.brokerId(), registered.epoch());
+              onBrokerRegisteredOrRestored.run();
             } else if (FutureFailures.cause(failure) instanceof UnsupportedVersionException) {
               LOG.warn(
                   "Broker {} is refused. {}",
@@ -140,7 +140,7 @@ public final class MembershipRequests {
    * Logs a warning if a registration has set the cluster's default min.insync.replicas, because
    * that also affects existing topics without a value of their own.
    */
-  private static void warnOfNewMinimum(ClusterImage before, ClusterImage after) {
+  private static void warnOfNewMinInsyncReplicas(ClusterImage before, ClusterImage after) {
     Optional<String> minimum = ClusterDefaults.minInsyncReplicas(after);
     if (minimum.isPresent()
         && ClusterDefaults.minInsyncReplicas(before).isEmpty()
@@ -166,7 +166,7 @@ public final class MembershipRequests {
     }
     Optional<MetadataRecord.BrokerImage> before = image.broker(request.brokerId());
     RegisterBroker.Files files =
-        before.map(known -> files(request, known)).orElseGet(() -> unknownFiles(request));
+        before.map(known -> classifyFiles(request, known)).orElseGet(() -> classifyFilesOfUnregisteredBroker(request));
     return new RegisterBroker(
         new RegisterBroker.Identity(
             request.brokerId(),
@@ -179,13 +179,13 @@ public final class MembershipRequests {
                     range(each.name(), each.minSupportedVersion(), each.maxSupportedVersion()))
                 .toList()),
         new RegisterBroker.StorageReport(
-            files, old(request, before, files), MembershipFields.unflushedTopics(request)),
+            files, oldDirectories(request, before, files), MembershipFields.unflushedTopics(request)),
         new RegisterBroker.Mode(
-            sessions.unheard(),
+            sessions.brokersWithoutHeartbeat(),
             before
                 .filter(known -> sessions.isAlive(known.id(), known.epoch()))
                 .filter(known ->
-                    !isSuccessor(request, known) || !sessions.isMissed(known.id(), known.epoch()))
+                    !isSuccessor(request, known) || !sessions.isPresumedGone(known.id(), known.epoch()))
                 .isPresent(),
             false));
   }
@@ -194,7 +194,7 @@ public final class MembershipRequests {
    * Returns the registering broker's data directories that are older than its last registration,
    * each with the broker epoch of its last use.
    */
-  private static Map<Uuid, Long> old(
+  private static Map<Uuid, Long> oldDirectories(
       BrokerRegistrationRequestData request,
       Optional<MetadataRecord.BrokerImage> before,
       RegisterBroker.Files files) {
@@ -204,7 +204,7 @@ public final class MembershipRequests {
           .logDirs()
           .forEach(each -> old.put(each, MembershipFields.usedEpoch(request).orElse(UNUSED)));
     }
-    before.ifPresent(known -> old.putAll(StaleDirectories.before(request, known)));
+    before.ifPresent(known -> old.putAll(StaleDirectories.olderThanRegistration(request, known)));
     return old;
   }
 
@@ -226,7 +226,7 @@ public final class MembershipRequests {
    * Logs that a broker has registered with old, new or restored data directories. This is logged
    * once for each start, although a broker may have to register several times.
    */
-  private static void tellOfOldFiles(
+  private static void logOldFiles(
       BrokerRegistrationRequestData request,
       RegisterBroker command,
       Optional<MetadataRecord.BrokerImage> before) {
@@ -268,7 +268,7 @@ public final class MembershipRequests {
    * Classifies a registering broker's data directories by comparing the epochs that they record
    * with its last registration: cleanly shut down, crashed, or old.
    */
-  static RegisterBroker.Files files(
+  static RegisterBroker.Files classifyFiles(
       BrokerRegistrationRequestData request, MetadataRecord.BrokerImage before) {
     if (request.previousBrokerEpoch() == before.epoch()) {
       return RegisterBroker.Files.AS_LEFT;
@@ -292,7 +292,7 @@ public final class MembershipRequests {
    * used before count as old, because partitions may rely on records from an earlier registration
    * that they lack.
    */
-  private static RegisterBroker.Files unknownFiles(BrokerRegistrationRequestData request) {
+  private static RegisterBroker.Files classifyFilesOfUnregisteredBroker(BrokerRegistrationRequestData request) {
     return MembershipFields.usedEpoch(request).orElse(UNUSED) == UNUSED
         ? RegisterBroker.Files.CRASHED
         : RegisterBroker.Files.OLD;
@@ -339,7 +339,7 @@ public final class MembershipRequests {
                     .setErrorCode(FutureFailures.error(failure).code()));
   }
 
-  private CompletableFuture<BrokerHeartbeat.Heard> submitHeartbeat(
+  private CompletableFuture<BrokerHeartbeat.Response> submitHeartbeat(
       BrokerHeartbeatRequestData request, OptionalLong connection) {
     try {
       checkActive();
@@ -352,7 +352,7 @@ public final class MembershipRequests {
         .broker(id)
         .filter(known -> known.epoch() == request.brokerEpoch())
         .ifPresent(broker -> {
-          sessions.heard(broker, connection);
+          sessions.recordHeartbeat(broker, connection);
           noteRestored(request);
         });
     BrokerHeartbeat command =
@@ -365,15 +365,15 @@ public final class MembershipRequests {
             request.offlineLogDirs(),
             Optional.ofNullable(request.cordonedLogDirs()),
             MembershipFields.fullDirectories(request));
-    return responses.to(command, image);
+    return responses.respondTo(command, image);
   }
 
   private void noteRestored(BrokerHeartbeatRequestData request) {
     if (!TaggedField.RESTORED.isIn(request)) {
-      restored.remove(request.brokerId());
+      restoredBrokers.remove(request.brokerId());
     } else if (!Objects.equals(
-        restored.put(request.brokerId(), request.brokerEpoch()), request.brokerEpoch())) {
-      onNews.run();
+        restoredBrokers.put(request.brokerId(), request.brokerEpoch()), request.brokerEpoch())) {
+      onBrokerRegisteredOrRestored.run();
     }
   }
 
@@ -381,8 +381,8 @@ public final class MembershipRequests {
    * Returns the brokers whose last heartbeat said that their files were restored from a backup. A
    * broker that has registered again since is left out, because it may have other files now.
    */
-  Set<Integer> restored(ClusterImage image) {
-    return restored.entrySet().stream()
+  Set<Integer> restoredBrokers(ClusterImage image) {
+    return restoredBrokers.entrySet().stream()
         .filter(said ->
             image
                 .broker(said.getKey())
@@ -396,8 +396,8 @@ public final class MembershipRequests {
    * Sets the callback that runs when a broker registers or first reports restored files. It must
    * not block.
    */
-  void onNews(Runnable listener) {
-    onNews = listener;
+  void onBrokerRegisteredOrRestored(Runnable listener) {
+    onBrokerRegisteredOrRestored = listener;
   }
 
   public CompletableFuture<ControllerRegistrationResponseData> registerController(
@@ -435,7 +435,7 @@ public final class MembershipRequests {
 
   private void checkActive() {
     if (!controller.isActive()) {
-      throw new NotControllerException("Another node is the active controller, or none.");
+      throw new NotControllerException("This node is not the active controller.");
     }
   }
 }

@@ -11,7 +11,7 @@ final class PauseDetector {
    * The longest interval between two checks of the clock. A shorter pause of the process may go
    * unnoticed, but does no harm.
    */
-  private static final long LOOK_NANOS = 500 * MILLISECOND_NANOS;
+  private static final long MAX_CHECK_INTERVAL_NANOS = 500 * MILLISECOND_NANOS;
 
   /**
    * If the checking thread runs more than this much later than planned, the whole process counts as
@@ -19,23 +19,23 @@ final class PauseDetector {
    */
   private static final long OVERSLEPT_NANOS = 100 * MILLISECOND_NANOS;
 
-  private long wantedNanos;
+  private long plannedCheckNanos;
 
   /**
    * Plans and returns the time of the next check: the given due time, or an earlier time so that a
    * pause is detected.
    */
-  long lookBy(long nowNanos, long dueNanos) {
-    wantedNanos = dueNanos - nowNanos < LOOK_NANOS ? dueNanos : nowNanos + LOOK_NANOS;
-    return wantedNanos;
+  long planNextCheckNanos(long nowNanos, long dueNanos) {
+    plannedCheckNanos = dueNanos - nowNanos < MAX_CHECK_INTERVAL_NANOS ? dueNanos : nowNanos + MAX_CHECK_INTERVAL_NANOS;
+    return plannedCheckNanos;
   }
 
   /**
    * Returns how much later than planned this check runs, in nanoseconds, if that indicates a pause
    * of the process; otherwise 0.
    */
-  long atLook(long nowNanos) {
-    long lateNanos = nowNanos - wantedNanos;
+  long measurePauseNanos(long nowNanos) {
+    long lateNanos = nowNanos - plannedCheckNanos;
     return lateNanos > OVERSLEPT_NANOS ? lateNanos : 0;
   }
 }

@@ -52,7 +52,7 @@ public final class ReplicaEndOffsets {
      * The first Barnabas release reports the partition's current epoch instead, in which a
      * leaderless log cannot have records.
      */
-    boolean isKnown(Map<Integer, ReplicaLog> logs, int broker) {
+    boolean hasReportedLastEpoch(Map<Integer, ReplicaLog> logs, int broker) {
       ReplicaLog log = logs.get(broker);
       return log != null && (!log.isIntact() || log.readableEnd().epoch() != state.leaderEpoch());
     }
@@ -61,10 +61,10 @@ public final class ReplicaEndOffsets {
      * Returns the undamaged replica whose last record has the newest leader epoch, and of several
      * such replicas the longest; empty if no usable log was reported.
      */
-    Optional<Newest> newest(Map<Integer, ReplicaLog> logs) {
+    Optional<Newest> newestReplica(Map<Integer, ReplicaLog> logs) {
       List<Integer> usable =
           state.replicas().stream().filter(broker -> isUsable(logs, broker)).toList();
-      return LogComparison.best(state, usable, logs).stream()
+      return LogComparison.newestOrEmptiedReplicas(state, usable, logs).stream()
           .findFirst()
           .map(broker ->
               new Newest(
@@ -78,7 +78,7 @@ public final class ReplicaEndOffsets {
     /** Whether a broker has reported a log that can lead without a repair. */
     boolean isUsable(Map<Integer, ReplicaLog> logs, int broker) {
       ReplicaLog log = logs.get(broker);
-      return log != null && !log.isDamaged() && !state.needsRepair(broker) && isKnown(logs, broker);
+      return log != null && !log.isDamaged() && !state.needsRepair(broker) && hasReportedLastEpoch(logs, broker);
     }
   }
 
@@ -86,7 +86,7 @@ public final class ReplicaEndOffsets {
    * Asks the brokers of all replicas of these partitions for their logs' ends. The result is by
    * partition and broker ID, and lacks brokers that do not respond in time.
    */
-  CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> ask(
+  CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> requestLogEnds(
       ClusterImage image, List<Partition> partitions, int timeoutMs) {
     Map<Integer, List<Partition>> ofBrokers = new HashMap<>();
     for (Partition partition : partitions) {
@@ -96,7 +96,7 @@ public final class ReplicaEndOffsets {
     }
     Map<Integer, CompletableFuture<Map<TopicPartition, ReplicaLog>>> responses = new HashMap<>();
     ofBrokers.forEach(
-        (broker, its) -> responses.put(broker, ask(image, broker, request(its, false), timeoutMs)));
+        (broker, its) -> responses.put(broker, requestLogEnds(image, broker, request(its, false), timeoutMs)));
     return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
         .thenApply(all -> {
           Map<TopicPartition, Map<Integer, ReplicaLog>> logs = new HashMap<>();
@@ -114,12 +114,12 @@ public final class ReplicaEndOffsets {
    * an intact log only once it knows that the partition has no leader, so that the log cannot grow
    * any more. The result is empty if the broker does not respond in time.
    */
-  CompletableFuture<Map<TopicPartition, ReplicaLog>> askInEpoch(
+  CompletableFuture<Map<TopicPartition, ReplicaLog>> requestLogEndsInCurrentEpoch(
       ClusterImage image, int broker, List<Partition> partitions, int timeoutMs) {
-    return ask(image, broker, request(partitions, true), timeoutMs);
+    return requestLogEnds(image, broker, request(partitions, true), timeoutMs);
   }
 
-  private CompletableFuture<Map<TopicPartition, ReplicaLog>> ask(
+  private CompletableFuture<Map<TopicPartition, ReplicaLog>> requestLogEnds(
       ClusterImage image, int broker, ListOffsetsRequestData request, int timeoutMs) {
     return self.brokerAddress(image, broker)
         .map(to ->
@@ -138,21 +138,21 @@ public final class ReplicaEndOffsets {
    * partition that has a replica on a broker of the first release, whose log cannot be compared.
    * @param wanted the partitions to ask about; empty for all
    */
-  public CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> reachable(
+  public CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> requestLogsForUncleanElection(
       ClusterImage image, Optional<List<TopicPartition>> wanted) {
     Optional<Set<TopicPartition>> some = wanted.map(Set::copyOf);
     // A leader waits to compare its ambiguous tail only while an eligible replica is unavailable.
     List<Partition> asked =
-        those(image, state -> state.leader() == PartitionImage.NO_LEADER || !state.elr().isEmpty())
+        partitionsMatching(image, state -> state.leader() == PartitionImage.NO_LEADER || !state.elr().isEmpty())
             .stream()
             .filter(each -> some.isEmpty() || some.get().contains(each.name()))
             .toList();
-    return ask(image, asked, REACHABLE_MS)
+    return requestLogEnds(image, asked, REACHABLE_MS)
         .thenApply(logs -> {
           for (Partition each : asked) {
             Map<Integer, ReplicaLog> its = logs.getOrDefault(each.name(), Map.of());
             if (each.state().leader() == PartitionImage.NO_LEADER
-                && !its.keySet().stream().allMatch(broker -> each.isKnown(its, broker))) {
+                && !its.keySet().stream().allMatch(broker -> each.hasReportedLastEpoch(its, broker))) {
               logs.remove(each.name());
             }
           }
@@ -160,11 +160,11 @@ public final class ReplicaEndOffsets {
         });
   }
 
-  static List<Partition> leaderless(ClusterImage image) {
-    return those(image, state -> state.leader() == PartitionImage.NO_LEADER);
+  static List<Partition> leaderlessPartitions(ClusterImage image) {
+    return partitionsMatching(image, state -> state.leader() == PartitionImage.NO_LEADER);
   }
 
-  private static List<Partition> those(ClusterImage image, Predicate<PartitionImage> condition) {
+  private static List<Partition> partitionsMatching(ClusterImage image, Predicate<PartitionImage> condition) {
     List<Partition> found = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {
       topic

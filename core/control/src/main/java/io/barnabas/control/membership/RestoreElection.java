@@ -43,17 +43,17 @@ public final class RestoreElection implements AutoCloseable {
    * The initial pause between two election passes. The pause doubles after each pass, and is reset
    * when a broker registers or reports restored files.
    */
-  private static final long LEAST_PAUSE_NANOS = 200 * MILLISECOND_NANOS;
+  private static final long MIN_PAUSE_NANOS = 200 * MILLISECOND_NANOS;
 
-  private static final long MOST_PAUSE_NANOS = 5_000 * MILLISECOND_NANOS;
+  private static final long MAX_PAUSE_NANOS = 5_000 * MILLISECOND_NANOS;
   private static final int TIMEOUT_MS = 5_000;
-  private static final int MOST_AT_ONCE = 1_000;
+  private static final int MAX_PARTITIONS_AT_ONCE = 1_000;
 
   /**
    * How long an election waits before it logs the brokers that are missing, because nodes that
    * start together need some time.
    */
-  private static final long PATIENCE_NANOS = 5_000 * MILLISECOND_NANOS;
+  private static final long FIRST_LOG_DELAY_NANOS = 5_000 * MILLISECOND_NANOS;
 
   private static final long REPEAT_LOG_NANOS = 60_000 * MILLISECOND_NANOS;
 
@@ -81,8 +81,8 @@ public final class RestoreElection implements AutoCloseable {
   private volatile boolean active;
 
   // Only the election thread uses the following fields.
-  private Set<Integer> told = Set.of();
-  private long tellNanos;
+  private Set<Integer> loggedBrokers = Set.of();
+  private long nextLogNanos;
 
   /**
    * Starts the thread that elects leaders after a restore.
@@ -96,7 +96,7 @@ public final class RestoreElection implements AutoCloseable {
     this.members = members;
     this.replicas = replicas;
     signal = new Signal(world);
-    members.onNews(signal::wake);
+    members.onBrokerRegisteredOrRestored(signal::wake);
     controller.onLeadership(leadership -> {
       active = leadership.active();
       signal.wake();
@@ -105,16 +105,16 @@ public final class RestoreElection implements AutoCloseable {
   }
 
   private void run() {
-    long pauseNanos = LEAST_PAUSE_NANOS;
+    long pauseNanos = MIN_PAUSE_NANOS;
     while (!signal.isClosed()) {
-      if (active && look()) {
+      if (active && runElectionPass()) {
         boolean isNews = signal.pause(pauseNanos);
-        pauseNanos = isNews ? LEAST_PAUSE_NANOS : Math.min(2 * pauseNanos, MOST_PAUSE_NANOS);
+        pauseNanos = isNews ? MIN_PAUSE_NANOS : Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
       } else {
-        told = Set.of();
+        loggedBrokers = Set.of();
         signal.pause();
-        pauseNanos = LEAST_PAUSE_NANOS;
-        tellNanos = world.clock().nanoTime() + PATIENCE_NANOS;
+        pauseNanos = MIN_PAUSE_NANOS;
+        nextLogNanos = world.clock().nanoTime() + FIRST_LOG_DELAY_NANOS;
       }
     }
   }
@@ -123,22 +123,22 @@ public final class RestoreElection implements AutoCloseable {
    * Makes one pass that compares the logs of restored partitions and elects leaders where possible.
    * Returns whether work remains, so that another pass should follow soon.
    */
-  private boolean look() {
+  private boolean runElectionPass() {
     ClusterImage image = controller.image();
-    Set<Integer> restored = members.restored(image);
+    Set<Integer> restored = members.restoredBrokers(image);
     Waiting waiting = new Waiting();
-    List<Partition> lost = lost(image, restored, waiting);
+    List<Partition> lost = partitionsReadyForComparison(image, restored, waiting);
     int elected = 0;
-    for (int from = 0; from < lost.size() && !signal.isClosed(); from += MOST_AT_ONCE) {
-      List<Partition> some = lost.subList(from, Math.min(lost.size(), from + MOST_AT_ONCE));
-      elected += elect(restored, newest(image, some, waiting));
+    for (int from = 0; from < lost.size() && !signal.isClosed(); from += MAX_PARTITIONS_AT_ONCE) {
+      List<Partition> some = lost.subList(from, Math.min(lost.size(), from + MAX_PARTITIONS_AT_ONCE));
+      elected += elect(restored, findNewestReplicas(image, some, waiting));
     }
     if (elected > 0) {
       LOG.info(
           "{} partitions without a leader are led by the replicas with the newest records",
           elected);
     }
-    tell(waiting);
+    logMissingBrokers(waiting);
     return !restored.isEmpty() || !lost.isEmpty() || waiting.count > 0;
   }
 
@@ -147,15 +147,15 @@ public final class RestoreElection implements AutoCloseable {
    * restored a replica or the cluster metadata, or has declared the broker with the last copy lost.
    * Partitions that still wait for a broker are added to {@code waiting} instead.
    */
-  private static List<Partition> lost(ClusterImage image, Set<Integer> restored, Waiting waiting) {
+  private static List<Partition> partitionsReadyForComparison(ClusterImage image, Set<Integer> restored, Waiting waiting) {
     List<Partition> lost = new ArrayList<>();
-    for (Partition partition : ReplicaEndOffsets.leaderless(image)) {
-      if (!RestoredMetadata.isWaiting(partition.state())
-          && !RebootstrappedBrokers.areAwaited(image, partition.state())
+    for (Partition partition : ReplicaEndOffsets.leaderlessPartitions(image)) {
+      if (!RestoredMetadata.isAwaitingComparison(partition.state())
+          && !RebootstrappedBrokers.waitsForGivenUpBrokers(image, partition.state())
           && partition.state().replicas().stream().noneMatch(restored::contains)) {
         continue;
       }
-      List<Integer> awaited = ElectNewest.awaited(image, partition.state(), restored);
+      List<Integer> awaited = ElectNewest.awaitedBrokers(image, partition.state(), restored);
       if (awaited.isEmpty()) {
         lost.add(partition);
       } else {
@@ -179,10 +179,10 @@ public final class RestoreElection implements AutoCloseable {
    * Asks for the partitions' logs, and returns the newest replica of each partition whose replicas
    * have all reported. The other partitions are added to {@code waiting}.
    */
-  private List<Newest> newest(ClusterImage image, List<Partition> partitions, Waiting waiting) {
+  private List<Newest> findNewestReplicas(ClusterImage image, List<Partition> partitions, Waiting waiting) {
     Map<TopicPartition, Map<Integer, ReplicaLog>> ends =
         signal
-            .await(replicas.ask(image, partitions, TIMEOUT_MS), 2 * TIMEOUT_MS * MILLISECOND_NANOS)
+            .await(replicas.requestLogEnds(image, partitions, TIMEOUT_MS), 2 * TIMEOUT_MS * MILLISECOND_NANOS)
             .orElse(Map.of());
     List<Newest> found = new ArrayList<>();
     for (Partition partition : partitions) {
@@ -193,7 +193,7 @@ public final class RestoreElection implements AutoCloseable {
               .filter(broker -> ElectNewest.mayHaveRecords(image, partition.state(), broker))
               .toList();
       if (missing.isEmpty()) {
-        partition.newest(its).ifPresent(found::add);
+        partition.newestReplica(its).ifPresent(found::add);
       } else {
         waiting.add(partition, missing);
       }
@@ -207,15 +207,15 @@ public final class RestoreElection implements AutoCloseable {
    * Logs, at a limited rate, which brokers the elections wait for and how the operator can proceed
    * without them.
    */
-  private void tell(Waiting waiting) {
+  private void logMissingBrokers(Waiting waiting) {
     long now = world.clock().nanoTime();
     if (waiting.count == 0) {
-      told = Set.of();
+      loggedBrokers = Set.of();
       return;
     }
-    if (now - tellNanos >= 0 || (!told.isEmpty() && !told.equals(waiting.brokers))) {
-      told = Set.copyOf(waiting.brokers);
-      tellNanos = now + REPEAT_LOG_NANOS;
+    if (now - nextLogNanos >= 0 || (!loggedBrokers.isEmpty() && !loggedBrokers.equals(waiting.brokers))) {
+      loggedBrokers = Set.copyOf(waiting.brokers);
+      nextLogNanos = now + REPEAT_LOG_NANOS;
       LOG.warn(
           "{} partitions have no leader, {} the first: brokers {} have not reported their"
               + " log end offsets yet. Start those brokers, with this release and all data"

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks the data directories of this broker that an operator has marked as restored from a backup.
  * The marker files stay until all of this broker's replicas are in sync again. Not thread-safe,
- * except for {@link #isAny}.
+ * except for {@link #hasMarkedDirectory}.
  */
 public final class RestoredFiles {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredFiles.class);
@@ -34,7 +34,7 @@ public final class RestoredFiles {
   }
 
   /** Returns whether any data directory is still marked as restored from a backup. */
-  boolean isAny() {
+  boolean hasMarkedDirectory() {
     return !marked.isEmpty();
   }
 
@@ -42,7 +42,7 @@ public final class RestoredFiles {
    * Deletes the restore marker files if all of the broker's replicas are in sync in the image.
    * @param image must contain the registration of this broker process
    */
-  void see(ClusterImage image, int broker) {
+  void removeMarksIfInSync(ClusterImage image, int broker) {
     if (marked.isEmpty() || !isInSync(image, broker)) {
       return;
     }

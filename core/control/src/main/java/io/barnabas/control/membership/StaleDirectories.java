@@ -28,7 +28,7 @@ final class StaleDirectories {
    * Adds the stale data directories to a registration request, if there are any, and returns the
    * request.
    */
-  static BrokerRegistrationRequestData in(
+  static BrokerRegistrationRequestData addTo(
       BrokerRegistrationRequestData request, Map<Uuid, DirectoryUse> uses) {
     if (!uses.isEmpty()) {
       int size =
@@ -52,9 +52,9 @@ final class StaleDirectories {
    * did not use last, each with the broker epoch of its last use.
    * @throws InvalidRequestException if the field is malformed
    */
-  static Map<Uuid, Long> before(BrokerRegistrationRequestData request, BrokerImage broker) {
+  static Map<Uuid, Long> olderThanRegistration(BrokerRegistrationRequestData request, BrokerImage broker) {
     Map<Uuid, Long> old = new HashMap<>();
-    all(request)
+    readAll(request)
         .forEach((directory, use) -> {
           if (use.epoch() != broker.epoch() && !use.begun().contains(broker.incarnation())) {
             old.put(directory, use.epoch());
@@ -63,7 +63,7 @@ final class StaleDirectories {
     return old;
   }
 
-  private static Map<Uuid, DirectoryUse> all(BrokerRegistrationRequestData request) {
+  private static Map<Uuid, DirectoryUse> readAll(BrokerRegistrationRequestData request) {
     Map<Uuid, DirectoryUse> uses = new HashMap<>();
     try {
       TaggedField.STALE_DIRECTORIES

@@ -150,11 +150,11 @@ class DirectoryIdentityTest {
     DirectoryIdentity first = world.call(() -> member(world, Optional.empty()));
     assertThat(first.clusterId()).isEmpty();
     assertThat(world.call(() -> member(world, Optional.of("one")))).isEqualTo(first);
-    DirectoryIdentity joined = world.call(() -> first.in(disk, DIRECTORY, "one"));
+    DirectoryIdentity joined = world.call(() -> first.joinCluster(disk, DIRECTORY, "one"));
     assertThat(joined.clusterId()).contains("one");
     assertThat(joined.directoryId()).isEqualTo(first.directoryId());
     assertThat(world.call(() -> member(world, Optional.empty()))).isEqualTo(joined);
-    assertThatThrownBy(() -> world.call(() -> joined.in(disk, DIRECTORY, "other")))
+    assertThatThrownBy(() -> world.call(() -> joined.joinCluster(disk, DIRECTORY, "other")))
         .rootCause()
         .isInstanceOf(ForeignDirectoryException.class)
         .hasMessage(

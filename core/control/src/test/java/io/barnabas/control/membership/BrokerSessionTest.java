@@ -23,7 +23,7 @@ class BrokerSessionTest {
     long now = NOW;
     while (!session.hasEnded(now)) {
       now = session.deadlineNanos() + lateNanos;
-      session.excuse(lateNanos, now);
+      session.extendForControllerPause(lateNanos, now);
     }
     return now;
   }
@@ -38,14 +38,14 @@ class BrokerSessionTest {
   @Test
   void aPauseOfAnyLengthDoesNotCount() {
     long pause = 20 * TIMEOUT_NANOS;
-    session.excuse(pause, NOW + 1_000 + pause);
+    session.extendForControllerPause(pause, NOW + 1_000 + pause);
     assertThat(session.deadlineNanos()).isEqualTo(NOW + pause + TIMEOUT_NANOS);
   }
 
   @Test
   void aHeartbeatThatWasReadAfterThePauseGetsNoMoreThanATimeout() {
-    session.hear(OptionalLong.of(5), NOW + TIMEOUT_NANOS);
-    session.excuse(TIMEOUT_NANOS, NOW + TIMEOUT_NANOS);
+    session.recordHeartbeat(OptionalLong.of(5), NOW + TIMEOUT_NANOS);
+    session.extendForControllerPause(TIMEOUT_NANOS, NOW + TIMEOUT_NANOS);
     assertThat(session.deadlineNanos()).isEqualTo(NOW + 2 * TIMEOUT_NANOS);
   }
 
@@ -55,32 +55,32 @@ class BrokerSessionTest {
     assertThat(session.extend(NOW + 2 * TIMEOUT_NANOS)).isTrue();
     assertThat(session.extend(NOW + 3 * TIMEOUT_NANOS)).isFalse();
     assertThat(session.cause(2)).isEqualTo(Cause.of(Cause.Type.SESSION_TIMEOUT, 2, 9_000, 0));
-    session.hear(OptionalLong.empty(), NOW + 3 * TIMEOUT_NANOS);
+    session.recordHeartbeat(OptionalLong.empty(), NOW + 3 * TIMEOUT_NANOS);
     assertThat(session.extend(NOW + 4 * TIMEOUT_NANOS)).isTrue();
   }
 
   @Test
   void aLateHeartbeatFromAReplacedConnectionDoesNotBindTheSessionToIt() {
-    session.hear(OptionalLong.of(6), NOW);
-    session.hear(OptionalLong.of(5), NOW);
+    session.recordHeartbeat(OptionalLong.of(6), NOW);
+    session.recordHeartbeat(OptionalLong.of(5), NOW);
     assertThat(session.disconnect(5)).isFalse();
-    assertThat(session.isOutOfTouch()).isFalse();
+    assertThat(session.isDisconnectedOrNeverConnected()).isFalse();
     assertThat(session.disconnect(6)).isTrue();
-    assertThat(session.isOutOfTouch()).isTrue();
+    assertThat(session.isDisconnectedOrNeverConnected()).isTrue();
     assertThat(session.deadlineNanos()).isEqualTo(NOW + TIMEOUT_NANOS);
   }
 
   /** Fencing is tried ten times a second. */
   @Test
-  void thatABrokerCannotBeFencedIsSaidNowAndThen() {
+  void failuresToFenceAreLoggedRarely() {
     List<Integer> said =
-        IntStream.rangeClosed(1, 300).filter(i -> session.endAgain(NOW + i)).boxed().toList();
+        IntStream.rangeClosed(1, 300).filter(i -> session.scheduleFencingRetry(NOW + i)).boxed().toList();
     assertThat(said).containsExactly(50, 150, 250);
     assertThat(session.deadlineNanos()).isEqualTo(NOW + 300);
   }
 
   @Test
-  void proofOfTheEndNeverMakesItLonger() {
+  void aRefusedConnectionNeverExtendsTheSession() {
     assertThat(session.endBy(NOW + 2 * TIMEOUT_NANOS, Cause.Type.CONNECTION_LOST)).isFalse();
     assertThat(session.cause(2))
         .isEqualTo(Cause.of(Cause.Type.SESSION_TIMEOUT, 2, TIMEOUT_NANOS / 1_000_000, 0));

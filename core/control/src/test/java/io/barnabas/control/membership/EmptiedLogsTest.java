@@ -40,7 +40,7 @@ class EmptiedLogsTest {
     Map<Integer, ReplicaLog> logs = Map.of(1, log(3, 20), 2, EMPTIED);
     List<Integer> both = List.of(1, 2);
     var crashed = partition(both, new IsrTrust(IsrTrust.Comparison.NONE, both, 0));
-    assertThat(LogComparison.newest(crashed, logs, true, false, false)).containsExactly(2);
+    assertThat(LogComparison.leadersAfterCrash(crashed, logs, true, false, false)).containsExactly(2);
     assertThat(LogComparison.forUncleanElection(crashed, logs).orElseThrow().broker()).isEqualTo(2);
   }
 
@@ -58,7 +58,7 @@ class EmptiedLogsTest {
     List<Integer> both = List.of(1, 2);
     var crashed = partition(both, new IsrTrust(IsrTrust.Comparison.NONE, both, 0));
 
-    assertThat(LogComparison.newest(crashed, logs, true, false, false)).containsExactly(3);
+    assertThat(LogComparison.leadersAfterCrash(crashed, logs, true, false, false)).containsExactly(3);
   }
 
   @Test
@@ -66,7 +66,7 @@ class EmptiedLogsTest {
     var state =
         partition(List.of(1, 2), new IsrTrust(IsrTrust.Comparison.OLDER_FILES, List.of(), 7));
 
-    assertThat(LogComparison.best(state, List.of(1, 2), Map.of(1, log(7, 40), 2, EMPTIED)))
+    assertThat(LogComparison.newestOrEmptiedReplicas(state, List.of(1, 2), Map.of(1, log(7, 40), 2, EMPTIED)))
         .containsExactly(1);
   }
 
@@ -100,7 +100,7 @@ class EmptiedLogsTest {
             .topicById(id)
             .orElseThrow();
     return new ReplicaEndOffsets.Partition(topic, 0, state)
-        .newest(Map.of(1, ofBroker1, 2, EMPTIED))
+        .newestReplica(Map.of(1, ofBroker1, 2, EMPTIED))
         .orElseThrow()
         .broker();
   }

@@ -52,11 +52,11 @@ class LogComparisonTest {
   }
 
   private static List<Integer> early(PartitionImage partition, Map<Integer, ReplicaLog> logs) {
-    return LogComparison.newest(partition, logs, false, false, false);
+    return LogComparison.leadersAfterCrash(partition, logs, false, false, false);
   }
 
   private static List<Integer> late(PartitionImage partition, Map<Integer, ReplicaLog> logs) {
-    return LogComparison.newest(partition, logs, false, true, false);
+    return LogComparison.leadersAfterCrash(partition, logs, false, true, false);
   }
 
   @Test
@@ -116,7 +116,7 @@ class LogComparisonTest {
   void aCorruptLastReplicaIsNotReplacedWithoutAnOperator() {
     Map<Integer, ReplicaLog> logs =
         Map.of(1, damaged(LogCondition.CORRUPT, 20, 20), 2, intact(5, 20));
-    assertThat(LogComparison.newest(lastOneCorrupt(), logs, true, true, false)).isEmpty();
+    assertThat(LogComparison.leadersAfterCrash(lastOneCorrupt(), logs, true, true, false)).isEmpty();
   }
 
   @Test

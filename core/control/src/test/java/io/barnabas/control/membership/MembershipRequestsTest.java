@@ -33,15 +33,15 @@ class MembershipRequestsTest {
 
   @Test
   void filesAreOldIfAnotherStartUsedThemBeforeTheLastOne() {
-    assertThat(MembershipRequests.files(request(OTHER, EARLIER, EARLIER, Set.of(OTHER)), BROKER))
+    assertThat(MembershipRequests.classifyFiles(request(OTHER, EARLIER, EARLIER, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.OLD);
-    assertThat(MembershipRequests.files(request(OTHER, -1, EPOCH, Set.of(OTHER)), BROKER))
+    assertThat(MembershipRequests.classifyFiles(request(OTHER, -1, EPOCH, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.CRASHED);
     assertThat(
-            MembershipRequests.files(
+            MembershipRequests.classifyFiles(
                 request(OTHER, -1, EARLIER, Set.of(REGISTERED, OTHER)), BROKER))
         .isEqualTo(Files.CRASHED);
-    assertThat(MembershipRequests.files(request(OTHER, EPOCH, EPOCH, Set.of(OTHER)), BROKER))
+    assertThat(MembershipRequests.classifyFiles(request(OTHER, EPOCH, EPOCH, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.AS_LEFT);
   }
 
@@ -54,15 +54,15 @@ class MembershipRequestsTest {
     BrokerImage givenUp =
         new BrokerImage(
             1, EPOCH, REGISTERED, Optional.empty(), List.of(), List.of(), List.of(), true, false);
-    assertThat(MembershipRequests.files(request(OTHER, -1, EPOCH + 1, Set.of(OTHER)), givenUp))
+    assertThat(MembershipRequests.classifyFiles(request(OTHER, -1, EPOCH + 1, Set.of(OTHER)), givenUp))
         .isEqualTo(Files.CRASHED);
-    assertThat(MembershipRequests.files(request(OTHER, -1, EARLIER, Set.of(OTHER)), givenUp))
+    assertThat(MembershipRequests.classifyFiles(request(OTHER, -1, EARLIER, Set.of(OTHER)), givenUp))
         .isEqualTo(Files.OLD);
   }
 
   @Test
-  void theStartThatIsRegisteredHasItsOwnFilesWhateverTheySay() {
-    assertThat(MembershipRequests.files(request(REGISTERED, EARLIER, EARLIER, Set.of()), BROKER))
+  void filesOfTheRegisteredIncarnationAreNeverOld() {
+    assertThat(MembershipRequests.classifyFiles(request(REGISTERED, EARLIER, EARLIER, Set.of()), BROKER))
         .isEqualTo(Files.CRASHED);
   }
 }

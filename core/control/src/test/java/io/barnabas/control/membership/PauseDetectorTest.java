@@ -14,21 +14,21 @@ class PauseDetectorTest {
   private final PauseDetector standstill = new PauseDetector();
 
   @Test
-  void aStandstillThatEndsJustAfterASessionIsNoticedWhateverWokeTheThread() {
+  void aPauseThatEndsJustAfterASessionIsDetected() {
     long due = NOW + SESSION_NANOS;
-    long by = standstill.lookBy(NOW, due);
+    long by = standstill.planNextCheckNanos(NOW, due);
     assertThat(by - NOW).isLessThan(SESSION_NANOS / 2);
-    assertThat(standstill.atLook(due + MILLISECOND_NANOS)).isGreaterThan(SESSION_NANOS / 2);
+    assertThat(standstill.measurePauseNanos(due + MILLISECOND_NANOS)).isGreaterThan(SESSION_NANOS / 2);
   }
 
   @Test
-  void whoeverLooksInTimeOrWasWokenEarlyDidNotStandStill() {
-    long by = standstill.lookBy(NOW, NOW + SESSION_NANOS);
-    assertThat(standstill.atLook(NOW + 1)).isZero();
-    assertThat(standstill.atLook(by + 50 * MILLISECOND_NANOS)).isZero();
+  void aPunctualOrEarlyCheckIsNoPause() {
+    long by = standstill.planNextCheckNanos(NOW, NOW + SESSION_NANOS);
+    assertThat(standstill.measurePauseNanos(NOW + 1)).isZero();
+    assertThat(standstill.measurePauseNanos(by + 50 * MILLISECOND_NANOS)).isZero();
     long due = NOW + MILLISECOND_NANOS;
-    assertThat(standstill.lookBy(NOW, due)).isEqualTo(due);
-    assertThat(standstill.atLook(due)).isZero();
-    assertThat(standstill.atLook(due + 200 * MILLISECOND_NANOS)).isPositive();
+    assertThat(standstill.planNextCheckNanos(NOW, due)).isEqualTo(due);
+    assertThat(standstill.measurePauseNanos(due)).isZero();
+    assertThat(standstill.measurePauseNanos(due + 200 * MILLISECOND_NANOS)).isPositive();
   }
 }

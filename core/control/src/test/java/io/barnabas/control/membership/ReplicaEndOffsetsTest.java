@@ -24,7 +24,7 @@ class ReplicaEndOffsetsTest {
 
   @Test
   void theEpochOfTheLastRecordCountsFirstThenTheLength() {
-    assertThat(PARTITION.newest(Map.of(1, log(6, 300), 2, log(7, 100), 3, log(7, 200))))
+    assertThat(PARTITION.newestReplica(Map.of(1, log(6, 300), 2, log(7, 100), 3, log(7, 200))))
         .map(Newest::broker)
         .contains(3);
   }
@@ -33,9 +33,9 @@ class ReplicaEndOffsetsTest {
   @Test
   void aBrokerOfTheFirstReleaseIsNotTakenForTheNewest() {
     Map<Integer, ReplicaLog> ends = Map.of(2, log(7, 1_000_000), 3, log(8, 0));
-    assertThat(PARTITION.newest(ends)).map(Newest::broker).contains(2);
-    assertThat(PARTITION.isKnown(ends, 2)).isTrue();
-    assertThat(PARTITION.isKnown(ends, 3)).isFalse();
+    assertThat(PARTITION.newestReplica(ends)).map(Newest::broker).contains(2);
+    assertThat(PARTITION.hasReportedLastEpoch(ends, 2)).isTrue();
+    assertThat(PARTITION.hasReportedLastEpoch(ends, 3)).isFalse();
   }
 
   private static ReplicaLog log(int epoch, long endOffset) {

@@ -55,7 +55,7 @@ final class CommandBacklog {
       return partition.apply(command);
     }
     Entry entry = new Entry(command, bytes);
-    if (!enter(command, entry)) {
+    if (!tryReserveHeap(command, entry)) {
       return CompletableFuture.failedFuture(
           new CoordinatorNotAvailableException("Too many long requests wait for the coordinator"));
     }
@@ -64,7 +64,7 @@ final class CommandBacklog {
         partition
             .apply(command)
             .whenComplete((outcome, failure) -> {
-              leave(entry);
+              releaseHeap(entry);
               if (failure == null) {
                 response.complete(outcome);
               } else {
@@ -74,7 +74,7 @@ final class CommandBacklog {
     return response;
   }
 
-  private boolean enter(Object command, Entry entry) {
+  private boolean tryReserveHeap(Object command, Entry entry) {
     lock.lock();
     try {
       if (heap.freeBytes() == 0) {
@@ -93,14 +93,14 @@ final class CommandBacklog {
    * Releases the heap charges of requests that have been decided, even if they have no response
    * yet.
    */
-  <C> void decided(List<QueuedRequest<C>> requests) {
+  <C> void releaseDecided(List<QueuedRequest<C>> requests) {
     lock.lock();
     try {
       for (QueuedRequest<C> request : requests) {
         if (request instanceof QueuedRequest.Command<C> asked) {
           Entry entry = entries.get(asked.command());
           if (entry != null) {
-            leave(entry);
+            releaseHeap(entry);
           }
         }
       }
@@ -109,7 +109,7 @@ final class CommandBacklog {
     }
   }
 
-  private void leave(Entry entry) {
+  private void releaseHeap(Entry entry) {
     lock.lock();
     try {
       if (entry.command != null) {

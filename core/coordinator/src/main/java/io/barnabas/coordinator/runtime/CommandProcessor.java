@@ -59,7 +59,7 @@ final class CommandProcessor<S, C, T> {
    * A command to decide, with its user, the number that identifies it, and the metadata image to
    * decide it with.
    */
-  private record Asked<C>(C command, Optional<String> user, long waiter, ClusterImage image) {}
+  private record PendingCommand<C>(C command, Optional<String> user, long waiter, ClusterImage image) {}
 
   /**
    * The collaborators and settings of a command processor.
@@ -107,7 +107,7 @@ final class CommandProcessor<S, C, T> {
    * When this node suspended its leadership of the partition, for example for a hung disk; empty
    * while it is not suspended.
    */
-  private OptionalLong asideNanos = OptionalLong.empty();
+  private OptionalLong suspendedSinceNanos = OptionalLong.empty();
 
   /**
    * The state after all appended records, whether replicated or not. Only the partition's thread
@@ -134,7 +134,7 @@ final class CommandProcessor<S, C, T> {
    * Returns the newest state whose records are replicated, so that a leader change cannot undo it.
    * Any thread may call this.
    */
-  S replicated() {
+  S replicatedState() {
     return unreplicated.replicated();
   }
 
@@ -142,7 +142,7 @@ final class CommandProcessor<S, C, T> {
    * Returns the state after all decisions, including unreplicated ones that a leader change may
    * undo. Any thread may call this.
    */
-  S newest() {
+  S newestState() {
     return state;
   }
 
@@ -176,16 +176,16 @@ final class CommandProcessor<S, C, T> {
    * ready.
    * @param image the newest metadata image
    */
-  void takeNoticeOfReplication(ClusterImage image) {
+  void completeReplicatedResponses(ClusterImage image) {
     long highWatermark = partition.highWatermark();
     if (!ready && highWatermark >= loadedEnd) {
       ready = true;
-      Attempt first = new Attempt();
-      first.add(machine.loaded(state, image, nowMs()));
-      carryOut(first);
+      Batch first = new Batch();
+      first.add(machine.onLoaded(state, image, nowMs()));
+      execute(first);
     }
     unreplicated.advance(highWatermark);
-    unreplicated.giveUpLate(world.clock().nanoTime());
+    unreplicated.failOverdueResponses(world.clock().nanoTime());
   }
 
   /**
@@ -193,9 +193,9 @@ final class CommandProcessor<S, C, T> {
    * failed, and timers are paused, because clients cannot reach the coordinator.
    * @param reason the error for the waiting clients
    */
-  void standAside(ApiException reason) {
-    if (asideNanos.isEmpty()) {
-      asideNanos = OptionalLong.of(world.clock().nanoTime());
+  void suspend(ApiException reason) {
+    if (suspendedSinceNanos.isEmpty()) {
+      suspendedSinceNanos = OptionalLong.of(world.clock().nanoTime());
       waiting.values().forEach(client -> client.completeExceptionally(reason));
     }
   }
@@ -204,34 +204,34 @@ final class CommandProcessor<S, C, T> {
    * Returns whether the processor is suspended. Nothing wakes the partition's thread when the
    * leadership resumes, so that thread must poll.
    */
-  boolean isAside() {
-    return asideNanos.isPresent();
+  boolean isSuspended() {
+    return suspendedSinceNanos.isPresent();
   }
 
   /**
    * Resumes a suspended processor, and postpones all timers by the length of the suspension. Does
    * nothing if it is not suspended.
    */
-  void goOn() {
-    asideNanos.ifPresent(since -> timers.delay(world.clock().nanoTime() - since));
-    asideNanos = OptionalLong.empty();
+  void resume() {
+    suspendedSinceNanos.ifPresent(since -> timers.postponeAll(world.clock().nanoTime() - since));
+    suspendedSinceNanos = OptionalLong.empty();
   }
 
   // --- deciding
 
   /** Decides and executes all timers that had expired by the given time. */
-  void expire(long byNanos) {
+  void fireExpiredTimers(long byNanos) {
     for (Optional<T> next = timers.takeExpired(byNanos);
         next.isPresent();
         next = timers.takeExpired(byNanos)) {
-      expire(next.get());
+      fireExpiredTimers(next.get());
     }
   }
 
-  private void expire(T timer) {
-    Attempt attempt = new Attempt();
+  private void fireExpiredTimers(T timer) {
+    Batch attempt = new Batch();
     try {
-      attempt.add(machine.expired(state, timer, nowMs()));
+      attempt.add(machine.onTimerExpired(state, timer, nowMs()));
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       LOG.error(
@@ -243,22 +243,22 @@ final class CommandProcessor<S, C, T> {
       timers.set(timer, world.clock().nanoTime(), DEFECT_RETRY_NANOS);
       return;
     }
-    if (carryOut(attempt).isPresent()) {
+    if (execute(attempt).isPresent()) {
       timers.set(timer, world.clock().nanoTime(), TIMER_RETRY_NANOS);
     }
   }
 
   /** Tells the state machine that topics were deleted. */
-  void delete(Set<NamedTopic> topics) {
-    Attempt attempt = new Attempt();
+  void handleDeletedTopics(Set<NamedTopic> topics) {
+    Batch attempt = new Batch();
     try {
-      attempt.add(machine.deleted(state, topics, nowMs()));
+      attempt.add(machine.onTopicsDeleted(state, topics, nowMs()));
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       LOG.error("A defect: the deletion of {} is handled only at the next load", topics, e);
       return;
     }
-    Optional<ApiException> _ = carryOut(attempt);
+    Optional<ApiException> _ = execute(attempt);
   }
 
   /**
@@ -266,35 +266,35 @@ final class CommandProcessor<S, C, T> {
    * @param image the newest metadata image
    */
   void serve(List<QueuedRequest<C>> requests, ClusterImage image) {
-    Attempt attempt = new Attempt();
+    Batch attempt = new Batch();
     for (QueuedRequest<C> request : requests) {
       switch (request) {
         case QueuedRequest.Command<C>(C command, var user, CompletableFuture<Object> response) -> {
-          Asked<C> asked = new Asked<>(command, user, nextWaiter++, image);
+          PendingCommand<C> asked = new PendingCommand<>(command, user, nextWaiter++, image);
           waiting.put(asked.waiter(), response);
-          attempt = decideAfter(attempt, asked);
+          attempt = decideIntoBatch(attempt, asked);
         }
         case QueuedRequest.Marker<C>(TransactionEnd end, CompletableFuture<Object> response) -> {
-          carryOutOrSplit(attempt);
+          executeOrRetrySingly(attempt);
           endTransaction(end, response);
-          attempt = new Attempt();
+          attempt = new Batch();
         }
       }
     }
-    carryOutOrSplit(attempt);
-    options.memory().backlog().decided(requests);
+    executeOrRetrySingly(attempt);
+    options.memory().backlog().releaseDecided(requests);
   }
 
   /**
    * Decides a command and adds the decision to a batch. Returns that batch: the given one, or a new
    * one if the given one was full and has been appended.
    */
-  private Attempt decideAfter(Attempt before, Asked<C> asked) {
-    Attempt attempt = before;
+  private Batch decideIntoBatch(Batch before, PendingCommand<C> asked) {
+    Batch attempt = before;
     Optional<CoordinatorDecision<S, T>> decision = decide(asked, attempt);
     if (decision.isPresent() && !attempt.hasSpaceFor(decision.get())) {
-      carryOutOrSplit(attempt);
-      attempt = new Attempt();
+      executeOrRetrySingly(attempt);
+      attempt = new Batch();
       // The command is decided again, because the log may have refused the decisions before it.
       decision = decide(asked, attempt);
     }
@@ -309,13 +309,13 @@ final class CommandProcessor<S, C, T> {
    * Decides a command on the state that the batch leads to. If the decision throws, or its result
    * does not fit on the heap, fails the client's request and returns empty.
    */
-  private Optional<CoordinatorDecision<S, T>> decide(Asked<C> asked, Attempt after) {
+  private Optional<CoordinatorDecision<S, T>> decide(PendingCommand<C> asked, Batch after) {
     try {
       CoordinatorDecision<S, T> decision =
           machine.decide(after.state, asked.command(), asked.waiter(), asked.image(), nowMs());
       after.check(decision);
       HeapGrowth growth = machine.growth(asked.command(), after.state, decision.state());
-      if (!options.memory().take(stateBytes, growth, asked.user())) {
+      if (!options.memory().tryGrow(stateBytes, growth, asked.user())) {
         refuse(asked, new CoordinatorNotAvailableException("The coordinator's heap is full"));
         return Optional.empty();
       }
@@ -335,8 +335,8 @@ final class CommandProcessor<S, C, T> {
    * A batch of decisions whose records are appended atomically. All its records belong to the same
    * transaction, or to none.
    */
-  private final class Attempt {
-    private final List<Asked<C>> asked = new ArrayList<>();
+  private final class Batch {
+    private final List<PendingCommand<C>> asked = new ArrayList<>();
     private final List<CoordinatorRecord> records = new ArrayList<>();
     private final List<Effect<T>> effects = new ArrayList<>();
     private final Set<Long> responded = new HashSet<>();
@@ -389,21 +389,21 @@ final class CommandProcessor<S, C, T> {
    * Appends and executes a batch of decisions. If the log refuses its records, each command is
    * decided again alone, so that only the command with the offending records fails.
    */
-  private void carryOutOrSplit(Attempt attempt) {
-    Optional<ApiException> refusal = carryOut(attempt);
+  private void executeOrRetrySingly(Batch attempt) {
+    Optional<ApiException> refusal = execute(attempt);
     if (refusal.isEmpty()) {
       return;
     }
-    if (attempt.asked.size() == 1 || isOfPartition(refusal.get())) {
-      attempt.asked.forEach(asked -> refuse(asked, forClients(refusal.get())));
+    if (attempt.asked.size() == 1 || isPartitionLevelError(refusal.get())) {
+      attempt.asked.forEach(asked -> refuse(asked, toCoordinatorError(refusal.get())));
       return;
     }
-    for (Asked<C> asked : attempt.asked) {
-      Attempt alone = new Attempt();
+    for (PendingCommand<C> asked : attempt.asked) {
+      Batch alone = new Batch();
       decide(asked, alone)
           .ifPresent(decision -> {
             alone.add(decision);
-            carryOut(alone).ifPresent(reason -> refuse(asked, forClients(reason)));
+            execute(alone).ifPresent(reason -> refuse(asked, toCoordinatorError(reason)));
           });
     }
   }
@@ -412,7 +412,7 @@ final class CommandProcessor<S, C, T> {
    * Appends a batch's records, adopts its state and performs its effects. Returns empty on success,
    * or the log's refusal, in which case no decision of the batch has taken effect.
    */
-  private Optional<ApiException> carryOut(Attempt attempt) {
+  private Optional<ApiException> execute(Batch attempt) {
     OptionalLong end = OptionalLong.empty();
     if (!attempt.records.isEmpty()) {
       try {
@@ -423,7 +423,7 @@ final class CommandProcessor<S, C, T> {
     }
     state = attempt.state;
     List<UnreplicatedStates.Response> responses = new ArrayList<>();
-    attempt.effects.forEach(effect -> carryOut(effect, responses));
+    attempt.effects.forEach(effect -> execute(effect, responses));
     // Even a response without records of its own must wait, because it may depend on unreplicated
     // records.
     unreplicated.add(end, state, responses, responseDeadline());
@@ -452,7 +452,7 @@ final class CommandProcessor<S, C, T> {
     S ended;
     try {
       ended =
-          machine.ended(state, new Producer(end.producerId(), end.producerEpoch()), end.commits());
+          machine.onTransactionEnded(state, new Producer(end.producerId(), end.producerEpoch()), end.commits());
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       LOG.error("A defect: the marker of {} was not written", end, e);
@@ -467,11 +467,11 @@ final class CommandProcessor<S, C, T> {
       responses.add(new UnreplicatedStates.Response(client, end));
       unreplicated.add(OptionalLong.of(offset), ended, responses, responseDeadline());
     } catch (ApiException e) {
-      client.completeExceptionally(forClients(e));
+      client.completeExceptionally(toCoordinatorError(e));
     }
   }
 
-  private void carryOut(Effect<T> effect, List<UnreplicatedStates.Response> responses) {
+  private void execute(Effect<T> effect, List<UnreplicatedStates.Response> responses) {
     switch (effect) {
       case Effect.Response<T>(long waiter, Object response) ->
           Optional.ofNullable(waiting.remove(waiter))
@@ -493,7 +493,7 @@ final class CommandProcessor<S, C, T> {
     timers.set(timer, world.clock().nanoTime(), TimeUnit.MILLISECONDS.toNanos(delayMs));
   }
 
-  private void refuse(Asked<C> asked, ApiException reason) {
+  private void refuse(PendingCommand<C> asked, ApiException reason) {
     Optional.ofNullable(waiting.remove(asked.waiter()))
         .ifPresent(client -> client.completeExceptionally(reason));
   }
@@ -503,15 +503,15 @@ final class CommandProcessor<S, C, T> {
    * leadership, and not because of the particular records.
    */
   @SuppressWarnings("ReferenceEquality") // The translation returns the same object for all other errors.
-  private static boolean isOfPartition(ApiException reason) {
-    return forClients(reason) != reason;
+  private static boolean isPartitionLevelError(ApiException reason) {
+    return toCoordinatorError(reason) != reason;
   }
 
   /**
    * Translates a partition's error, such as NOT_LEADER_OR_FOLLOWER, to the coordinator error that
    * clients expect. Other errors are returned unchanged.
    */
-  private static ApiException forClients(ApiException reason) {
+  private static ApiException toCoordinatorError(ApiException reason) {
     return switch (Errors.forException(reason)) {
       case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, KAFKA_STORAGE_ERROR ->
           new NotCoordinatorException(reason.getMessage());
@@ -524,10 +524,10 @@ final class CommandProcessor<S, C, T> {
    * Shuts the processor down: stops its tasks, releases its heap, and fails all waiting clients
    * with the given error.
    */
-  void end(ApiException reason) {
+  void shutDown(ApiException reason) {
     options.memory().remove(stateBytes);
-    tasks.end();
-    unreplicated.end(reason);
+    tasks.stop();
+    unreplicated.failAll(reason);
     waiting.values().forEach(client -> client.completeExceptionally(reason));
     waiting.clear();
   }

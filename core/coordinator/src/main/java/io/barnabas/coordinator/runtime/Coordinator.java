@@ -104,9 +104,9 @@ public final class Coordinator<S, C> implements AutoCloseable {
       TopicImage now = image.topicByName(options.topic()).orElse(null);
       if (!Objects.equals(now, topic)) {
         topic = now;
-        Map<TopicIdPartition, Integer> led = ledHere(now);
-        end(led, gone);
-        begin(led, image, come);
+        Map<TopicIdPartition, Integer> led = leaderEpochsOfLedPartitions(now);
+        removeResignedPartitions(led, gone);
+        addNewlyLedPartitions(led, image, come);
       }
       Set<NamedTopic> deleted = deletedBetween(newest.topicIds(), image.topicIds());
       coordinators.values().forEach(each -> each.accept(image, deleted));
@@ -114,7 +114,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    gone.forEach(PartitionCoordinator::end);
+    gone.forEach(PartitionCoordinator::stop);
     come.forEach(each -> each.start(loads));
   }
 
@@ -122,7 +122,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
    * Removes the coordinators of the partitions that this node no longer leads in the same leader
    * epoch, and adds them to {@code gone}.
    */
-  private void end(Map<TopicIdPartition, Integer> led, List<PartitionCoordinator<S, C>> gone) {
+  private void removeResignedPartitions(Map<TopicIdPartition, Integer> led, List<PartitionCoordinator<S, C>> gone) {
     coordinators
         .entrySet()
         .removeIf(entry -> {
@@ -135,7 +135,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
         });
   }
 
-  private void begin(
+  private void addNewlyLedPartitions(
       Map<TopicIdPartition, Integer> led,
       ClusterImage image,
       List<PartitionCoordinator<S, C>> come) {
@@ -174,7 +174,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
     return newest;
   }
 
-  private Map<TopicIdPartition, Integer> ledHere(@Nullable TopicImage image) {
+  private Map<TopicIdPartition, Integer> leaderEpochsOfLedPartitions(@Nullable TopicImage image) {
     Map<TopicIdPartition, Integer> led = new HashMap<>();
     if (image != null) {
       image
@@ -302,12 +302,12 @@ public final class Coordinator<S, C> implements AutoCloseable {
    */
   public <R> List<R> readAll(Function<S, R> reader) {
     List<R> results = new ArrayList<>();
-    List<PartitionCoordinator<S, C>> asked = all();
+    List<PartitionCoordinator<S, C>> asked = partitionCoordinators();
     for (PartitionCoordinator<S, C> each : asked) {
       each.readUnlessEnded(reader).ifPresent(results::add);
     }
     // A partition coordinator that has ended may be followed by another one on this node.
-    if (!new HashSet<>(asked).containsAll(all())) {
+    if (!new HashSet<>(asked).containsAll(partitionCoordinators())) {
       throw new CoordinatorLoadInProgressException(
           "This node has just become the leader of other partitions");
     }
@@ -319,7 +319,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
    */
   public SortedMap<Integer, S> loadedStates() {
     SortedMap<Integer, S> states = new TreeMap<>();
-    all().forEach(each -> each.loadedState().ifPresent(state -> states.put(each.number(), state)));
+    partitionCoordinators().forEach(each -> each.loadedState().ifPresent(state -> states.put(each.number(), state)));
     return states;
   }
 
@@ -354,7 +354,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
     }
   }
 
-  private List<PartitionCoordinator<S, C>> all() {
+  private List<PartitionCoordinator<S, C>> partitionCoordinators() {
     lock.lock();
     try {
       return List.copyOf(coordinators.values());
@@ -379,6 +379,6 @@ public final class Coordinator<S, C> implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    left.forEach(PartitionCoordinator::end);
+    left.forEach(PartitionCoordinator::stop);
   }
 }

@@ -55,7 +55,7 @@ final class HeapRationing {
   /**
    * Charges a growth that {@link #allows} has permitted to the rations of its name and its user.
    */
-  void take(HeapGrowth growth, Optional<String> user, CountedState state) {
+  void chargeGrowth(HeapGrowth growth, Optional<String> user, CountedState state) {
     String name = growth.name().orElseThrow();
     Taken before = byName.get(name);
     if (before == null) {
@@ -72,7 +72,7 @@ final class HeapRationing {
    * Measures each name's state again, and credits what it has freed. A name is removed only by the
    * second count that finds no growth, because the first may run before its decision is appended.
    */
-  void count() {
+  void recount() {
     byName
         .entrySet()
         .removeIf(each -> {

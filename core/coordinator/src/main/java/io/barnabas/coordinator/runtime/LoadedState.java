@@ -48,8 +48,8 @@ record LoadedState<S>(S state, long endOffset, long records) {
       Producer producer = new Producer(batch.producerId(), batch.producerEpoch());
       if (batch.isControlBatch()) {
         switch (ControlRecordType.parse(read.key())) {
-          case COMMIT -> state = machine.ended(state, producer, true);
-          case ABORT -> state = machine.ended(state, producer, false);
+          case COMMIT -> state = machine.onTransactionEnded(state, producer, true);
+          case ABORT -> state = machine.onTransactionEnded(state, producer, false);
           default -> records--;
         }
       } else if (batch.isTransactional()) {

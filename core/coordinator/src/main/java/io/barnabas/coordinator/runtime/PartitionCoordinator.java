@@ -56,7 +56,7 @@ final class PartitionCoordinator<S, C> {
    * The interval at which the partition's thread checks whether this node's suspended leadership
    * has resumed.
    */
-  private static final long ASIDE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long SUSPENDED_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * The delay before the state is reloaded after the first unexpected exception while it was
@@ -103,7 +103,7 @@ final class PartitionCoordinator<S, C> {
    * Whether the partition's thread has collected a metadata image since the state was loaded. From
    * then on it must be notified of deleted topics.
    */
-  private boolean looks;
+  private boolean tracksDeletions;
 
   /**
    * The loaded partition as readers use it.
@@ -171,7 +171,7 @@ final class PartitionCoordinator<S, C> {
     monitor.lock();
     try {
       image = newer;
-      if (looks && deleted.addAll(deletedSince)) {
+      if (tracksDeletions && deleted.addAll(deletedSince)) {
         woken = true;
         monitor.signal();
       }
@@ -205,7 +205,7 @@ final class PartitionCoordinator<S, C> {
       // Either this node no longer leads or its disk has failed, which the next image will show; or
       // the log is being reopened, or no file can be opened for now.
       if (e instanceof KafkaStorageException) {
-        loads().failed(partition.toString(), String.valueOf(e.getMessage()));
+        loadTaskStatus().failed(partition.toString(), String.valueOf(e.getMessage()));
       }
       if (failures.isDue(e.toString())) {
         LOG.info("{} cannot be loaded for now: {}", partition, e.getMessage());
@@ -214,14 +214,14 @@ final class PartitionCoordinator<S, C> {
     } catch (IOException e) {
       // The read may succeed next time. If the log is corrupt, another replica becomes the leader
       // or this one is repaired.
-      loads().failed(partition.toString(), String.valueOf(e.getMessage()));
+      loadTaskStatus().failed(partition.toString(), String.valueOf(e.getMessage()));
       if (failures.isDue(e.toString())) {
         LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
       }
       world.clock().schedule(FAILED_NANOS, () -> start(threads));
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
-      notLoaded(threads, e);
+      markBrokenAndRetryLoad(threads, e);
     }
   }
 
@@ -230,9 +230,9 @@ final class PartitionCoordinator<S, C> {
    * Only this partition is affected; a failover would not help, because another node would fail at
    * the same record.
    */
-  private void notLoaded(LoadThreads threads, Throwable defect) {
+  private void markBrokenAndRetryLoad(LoadThreads threads, Throwable defect) {
     broken = true;
-    loads().failed(partition.toString(), defect.toString());
+    loadTaskStatus().failed(partition.toString(), defect.toString());
     if (failures.isDue(defect.toString())) {
       LOG.error(
           "A defect: {} cannot be loaded. The node tries again every {} s",
@@ -243,7 +243,7 @@ final class PartitionCoordinator<S, C> {
     world.clock().schedule(MAX_PAUSE_NANOS, () -> start(threads));
   }
 
-  private TaskStatus loads() {
+  private TaskStatus loadTaskStatus() {
     return world.tasks().of(CoordinatorDeclarations.COORDINATOR_LOADS);
   }
 
@@ -299,13 +299,13 @@ final class PartitionCoordinator<S, C> {
     boolean isOver = isEnded();
     Serving<S, C> served = serving;
     if (isOver) {
-      end();
+      stop();
     } else {
       unload();
     }
-    processor.end(notCoordinator());
+    processor.shutDown(notCoordinator());
     if (!isOver) {
-      defect.ifPresentOrElse(thrown -> afterDefect(threads, thrown, served), () -> start(threads));
+      defect.ifPresentOrElse(thrown -> scheduleReloadAfterBug(threads, thrown, served), () -> start(threads));
     }
   }
 
@@ -314,9 +314,9 @@ final class PartitionCoordinator<S, C> {
    * being served, its records are sound, so the reload comes after a short, growing back-off.
    * Otherwise the load counts as failed.
    */
-  private void afterDefect(LoadThreads threads, Throwable defect, @Nullable Serving<S, C> served) {
+  private void scheduleReloadAfterBug(LoadThreads threads, Throwable defect, @Nullable Serving<S, C> served) {
     if (served == null) {
-      notLoaded(threads, defect);
+      markBrokenAndRetryLoad(threads, defect);
       return;
     }
     world
@@ -337,53 +337,53 @@ final class PartitionCoordinator<S, C> {
    * reopened and must be reloaded.
    */
   private boolean runOnce(Replica replica, CommandProcessor<S, C, ?> processor) {
-    boolean wasAside = processor.isAside() || !replica.isLeader();
+    boolean wasSuspended = processor.isSuspended() || !replica.isLeader();
     Work<C> work =
-        take(
-            wasAside
-                ? OptionalLong.of(world.clock().nanoTime() + ASIDE_NANOS)
+        awaitWork(
+            wasSuspended
+                ? OptionalLong.of(world.clock().nanoTime() + SUSPENDED_POLL_NANOS)
                 : processor.nextDeadlineNanos());
     try {
-      return carryOut(work, replica, processor);
+      return processWork(work, replica, processor);
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
-      fail(work.requests(), this::loading);
+      fail(work.requests(), this::loadInProgressError);
       throw e;
     }
   }
 
-  private boolean carryOut(Work<C> work, Replica replica, CommandProcessor<S, C, ?> processor) {
+  private boolean processWork(Work<C> work, Replica replica, CommandProcessor<S, C, ?> processor) {
     List<QueuedRequest<C>> taken = work.requests();
     long takenNanos = world.clock().nanoTime();
     if (isEnded()) {
       fail(taken, this::notCoordinator);
       return false;
     }
-    if (isOpenedAnew(replica)) {
-      fail(taken, this::loading);
+    if (isLogReopened(replica)) {
+      fail(taken, this::loadInProgressError);
       return false;
     }
     // A processor that is not ready compares its state with the image once it is ready.
     if (processor.isReady() && !work.deleted().isEmpty()) {
-      processor.delete(work.deleted());
+      processor.handleDeletedTopics(work.deleted());
     }
-    processor.takeNoticeOfReplication(work.image());
+    processor.completeReplicatedResponses(work.image());
     if (!replica.isLeader()) {
       // Another node may lead already, so clients must find the coordinator again.
       fail(taken, this::notCoordinator);
-      processor.standAside(notCoordinator());
+      processor.suspend(notCoordinator());
     } else if (processor.isReady()) {
       if (serving == null) {
         serving = new Serving<>(replica, processor, takenNanos);
         broken = false;
-        loads().succeeded(partition.toString());
+        loadTaskStatus().succeeded(partition.toString());
       }
-      processor.goOn();
+      processor.resume();
       processor.serve(taken, work.image());
       // Later timers wait for the next turn: commands that came before them may be in the queue.
-      processor.expire(takenNanos);
+      processor.fireExpiredTimers(takenNanos);
     } else {
-      fail(taken, this::loading);
+      fail(taken, this::loadInProgressError);
     }
     return true;
   }
@@ -392,7 +392,7 @@ final class PartitionCoordinator<S, C> {
    * Returns whether the log was closed and opened again as another replica object. It may then have
    * different records.
    */
-  private boolean isOpenedAnew(Replica replica) {
+  private boolean isLogReopened(Replica replica) {
     return !replica.isLeader() && place.replica().get().filter(now -> now != replica).isPresent();
   }
 
@@ -400,7 +400,7 @@ final class PartitionCoordinator<S, C> {
    * Blocks until there are requests, the thread is woken, the deadline passes or the coordinator
    * stops. Then removes and returns all pending work.
    */
-  private Work<C> take(OptionalLong deadlineNanos) {
+  private Work<C> awaitWork(OptionalLong deadlineNanos) {
     monitor.lock();
     try {
       while (!ended && !woken && queue.isEmpty() && !isPast(deadlineNanos)) {
@@ -411,7 +411,7 @@ final class PartitionCoordinator<S, C> {
         }
       }
       woken = false;
-      looks = true;
+      tracksDeletions = true;
       Work<C> work = new Work<>(new ArrayList<>(queue), deleted, image);
       queue.clear();
       deleted = new HashSet<>();
@@ -428,7 +428,7 @@ final class PartitionCoordinator<S, C> {
   /**
    * Returns whether the partition is loaded, but this node has lost or suspended its leadership.
    */
-  private boolean isAside() {
+  private boolean isLeadershipSuspendedOrLost() {
     Serving<S, C> served = serving;
     return served != null && !served.replica().isLeader();
   }
@@ -442,7 +442,7 @@ final class PartitionCoordinator<S, C> {
     monitor.lock();
     try {
       woken = true;
-      if (isAside()) {
+      if (isLeadershipSuspendedOrLost()) {
         refused = new ArrayList<>(queue);
         queue.clear();
       }
@@ -486,10 +486,10 @@ final class PartitionCoordinator<S, C> {
     Optional<ApiException> refusal = Optional.empty();
     monitor.lock();
     try {
-      if (ended || broken || isAside()) {
+      if (ended || broken || isLeadershipSuspendedOrLost()) {
         refusal = Optional.of(notCoordinator());
       } else if (serving == null) {
-        refusal = Optional.of(loading());
+        refusal = Optional.of(loadInProgressError());
       } else if (queue.size() >= maxQueued) {
         // Kafka returns the same error when a command waits too long.
         refusal = Optional.of(new CoordinatorNotAvailableException(partition + " is overloaded"));
@@ -509,7 +509,7 @@ final class PartitionCoordinator<S, C> {
    * @throws ApiException if this node does not coordinate the partition, or has not loaded it yet
    */
   <R> R read(Function<S, R> reader) {
-    return reader.apply(served().processor().replicated());
+    return reader.apply(requireServing().processor().replicatedState());
   }
 
   /**
@@ -538,7 +538,7 @@ final class PartitionCoordinator<S, C> {
    * @throws ApiException if this node does not coordinate the partition, or has not loaded it yet
    */
   <R> R readNewest(Function<S, R> reader) {
-    return reader.apply(served().processor().newest());
+    return reader.apply(requireServing().processor().newestState());
   }
 
   int number() {
@@ -547,20 +547,20 @@ final class PartitionCoordinator<S, C> {
 
   /** Returns the replicated state, or empty while the partition is not served. */
   Optional<S> loadedState() {
-    return Optional.ofNullable(serving).map(served -> served.processor().replicated());
+    return Optional.ofNullable(serving).map(served -> served.processor().replicatedState());
   }
 
   OptionalLong timerAgeMs(Object timer) {
-    return served().processor().timerAgeMs(timer);
+    return requireServing().processor().timerAgeMs(timer);
   }
 
-  private Serving<S, C> served() {
+  private Serving<S, C> requireServing() {
     Serving<S, C> served = serving;
     if (isEnded() || broken) {
       throw notCoordinator();
     }
     if (served == null) {
-      throw loading();
+      throw loadInProgressError();
     }
     if (!served.replica().isLeader()) {
       throw notCoordinator();
@@ -583,19 +583,19 @@ final class PartitionCoordinator<S, C> {
       left = new ArrayList<>(queue);
       queue.clear();
       deleted = new HashSet<>();
-      looks = false;
+      tracksDeletions = false;
       serving = null;
       woken = true;
     } finally {
       monitor.unlock();
     }
-    fail(left, this::loading);
+    fail(left, this::loadInProgressError);
   }
 
   /**
    * Stops serving the partition permanently, and fails the queued requests with NOT_COORDINATOR.
    */
-  void end() {
+  void stop() {
     List<QueuedRequest<C>> left;
     monitor.lock();
     try {
@@ -618,7 +618,7 @@ final class PartitionCoordinator<S, C> {
     return new NotCoordinatorException("This node does not coordinate " + partition);
   }
 
-  private CoordinatorLoadInProgressException loading() {
+  private CoordinatorLoadInProgressException loadInProgressError() {
     return new CoordinatorLoadInProgressException(partition + " is not ready yet");
   }
 }

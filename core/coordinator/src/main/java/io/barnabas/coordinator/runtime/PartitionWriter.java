@@ -31,7 +31,7 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
    * @throws ApiException if the log refuses them, in which case nothing was appended
    */
   long append(List<CoordinatorRecord> records, Optional<OpenTransaction> transaction, long nowMs) {
-    return endAfter(() -> appendBatch(records, transaction, nowMs));
+    return appendAndGetEndOffset(() -> appendBatch(records, transaction, nowMs));
   }
 
   private AppendTicket appendBatch(
@@ -63,14 +63,14 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
    * @throws ApiException if the log refuses it, in which case nothing was appended
    */
   long endTransaction(TransactionEnd end) {
-    return endAfter(() -> replica.endTransaction(end, OptionalInt.of(leaderEpoch)));
+    return appendAndGetEndOffset(() -> replica.endTransaction(end, OptionalInt.of(leaderEpoch)));
   }
 
   /**
    * Runs an append, and returns the offset after its last record. An unexpected exception that has
    * left the log unchanged becomes an UnknownServerException, so that only these records fail.
    */
-  private long endAfter(Supplier<AppendTicket> append) {
+  private long appendAndGetEndOffset(Supplier<AppendTicket> append) {
     long before = logEndOffset();
     try {
       return append.get().appended().lastOffset() + 1;
@@ -115,14 +115,14 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
     long highWatermark = replica.highWatermark();
     // Checked after the read: under another leader the high watermark may be higher, with other
     // records below it.
-    return isLed() ? highWatermark : -1;
+    return isStillLeader() ? highWatermark : -1;
   }
 
   /**
    * Returns whether this node is still the partition's leader in this epoch, even if it has
    * suspended its leadership.
    */
-  boolean isLed() {
+  boolean isStillLeader() {
     return replica.leadsIn(leaderEpoch);
   }
 }

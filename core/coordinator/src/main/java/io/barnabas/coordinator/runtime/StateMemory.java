@@ -40,7 +40,7 @@ public final class StateMemory {
 
   // The lock guards the following fields.
   private final List<CountedState> states = new ArrayList<>();
-  private final HeapRationing scarce = new HeapRationing();
+  private final HeapRationing rationing = new HeapRationing();
   private long countedBytes;
   private long countedNanos;
 
@@ -82,7 +82,7 @@ public final class StateMemory {
         count();
         loadedCeilingBytes = countedBytes + reserveBytes();
       }
-      claim();
+      updateHeapAccount();
       heap.recountWith(this::recount);
     } finally {
       lock.unlock();
@@ -93,7 +93,7 @@ public final class StateMemory {
     lock.lock();
     try {
       states.remove(state);
-      scarce.forget(state);
+      rationing.forget(state);
     } finally {
       lock.unlock();
     }
@@ -103,7 +103,7 @@ public final class StateMemory {
    * Returns whether a partition's state may grow by this much, and counts the growth if so.
    * @param user the user whose ration is charged while the heap is nearly full, if any
    */
-  boolean take(CountedState state, HeapGrowth growth, Optional<String> user) {
+  boolean tryGrow(CountedState state, HeapGrowth growth, Optional<String> user) {
     if (growth.bytes() <= 0) {
       return true;
     }
@@ -115,10 +115,10 @@ public final class StateMemory {
       boolean isFree = fitsFreely(growth) || !growth.isRefusable();
       if (isFree || fitsRation(growth, user)) {
         if (!isFree) {
-          scarce.take(growth, user, state);
+          rationing.chargeGrowth(growth, user, state);
         }
         grownBytes += growth.bytes();
-        claim();
+        updateHeapAccount();
         return true;
       }
       heap.recordRefusal();
@@ -151,7 +151,7 @@ public final class StateMemory {
   private boolean fitsRation(HeapGrowth growth, Optional<String> user) {
     long limitBytes = heap.limitBytes();
     return bytesAfter(growth) <= (growth.isNew() ? limitBytes - reserveBytes() / 10 : ceiling())
-        && scarce.allows(growth, user, limitBytes);
+        && rationing.allows(growth, user, limitBytes);
   }
 
   private long bytesAfter(HeapGrowth growth) {
@@ -172,11 +172,11 @@ public final class StateMemory {
     countedNanos = clock.nanoTime();
     grownBytes = 0;
     loadedCeilingBytes = Math.min(loadedCeilingBytes, countedBytes + reserveBytes());
-    claim();
+    updateHeapAccount();
     if (countedBytes < heap.limitBytes() - reserveBytes() * 5 / 4) {
-      scarce.clear();
+      rationing.clear();
     } else {
-      scarce.count();
+      rationing.recount();
     }
   }
 
@@ -193,7 +193,7 @@ public final class StateMemory {
    * Reports the states' size plus a reserve to the heap account, so that other heap shares cannot
    * borrow that reserve.
    */
-  private void claim() {
+  private void updateHeapAccount() {
     long bytes = countedBytes + grownBytes;
     heap.set(Math.max(bytes, Math.min(bytes + bytes / 4, ceiling())));
   }

@@ -64,7 +64,7 @@ final class TaskRunner<S, C, T> {
   void accept(S replicated) {
     Set<T> now;
     try {
-      now = tasks.due(replicated);
+      now = tasks.dueTasks(replicated);
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       LOG.error("A defect: the new tasks could not be found. The earlier tasks go on", e);
@@ -99,21 +99,21 @@ final class TaskRunner<S, C, T> {
     } finally {
       lock.unlock();
     }
-    started.forEach(task -> world.threads().startVirtual("coordinator-task", () -> carryOut(task)));
+    started.forEach(task -> world.threads().startVirtual("coordinator-task", () -> executeTask(task)));
   }
 
-  private void carryOut(T task) {
+  private void executeTask(T task) {
     try {
-      C outcome = tasks.carryOut(task, leaderEpoch);
+      C outcome = tasks.execute(task, leaderEpoch);
       if (hasEnded()) {
         return;
       }
       // If the outcome is refused, the task is still due.
       CompletableFuture<Object> _ =
-          submit.apply(outcome).whenComplete((response, refusal) -> over(task, RETRY_NANOS));
+          submit.apply(outcome).whenComplete((response, refusal) -> finishTask(task, RETRY_NANOS));
     } catch (ApiException e) {
       LOG.debug("{} is tried again", task, e);
-      over(task, RETRY_NANOS);
+      finishTask(task, RETRY_NANOS);
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       LOG.error(
@@ -122,11 +122,11 @@ final class TaskRunner<S, C, T> {
           TimeUnit.NANOSECONDS.toSeconds(DEFECT_RETRY_NANOS),
           e);
       world.tasks().of(CoordinatorDeclarations.COORDINATOR_TIMERS).failed(e.toString());
-      over(task, DEFECT_RETRY_NANOS);
+      finishTask(task, DEFECT_RETRY_NANOS);
     }
   }
 
-  private void over(T task, long pauseNanos) {
+  private void finishTask(T task, long pauseNanos) {
     boolean isDue;
     lock.lock();
     try {
@@ -139,12 +139,12 @@ final class TaskRunner<S, C, T> {
       lock.unlock();
     }
     if (isDue) {
-      world.clock().schedule(pauseNanos, () -> again(task));
+      world.clock().schedule(pauseNanos, () -> requeueIfStillDue(task));
     }
     startWaiting();
   }
 
-  private void again(T task) {
+  private void requeueIfStillDue(T task) {
     lock.lock();
     try {
       busy.remove(task);
@@ -167,7 +167,7 @@ final class TaskRunner<S, C, T> {
   }
 
   /** Starts no more tasks, and drops the outcomes of running tasks. */
-  void end() {
+  void stop() {
     lock.lock();
     try {
       ended = true;

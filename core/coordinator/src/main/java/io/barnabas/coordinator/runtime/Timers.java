@@ -50,7 +50,7 @@ final class Timers<T> {
   }
 
   /** Postpones the deadlines of all timers by the given time. */
-  void delay(long nanos) {
+  void postponeAll(long nanos) {
     List<Timer<T>> all = List.copyOf(byDeadline);
     all.forEach(timer ->
         set(timer.key(), timer.setNanos(), timer.deadlineNanos() - timer.setNanos() + nanos));

@@ -65,7 +65,7 @@ final class UnreplicatedStates<S> {
     if (endOffset.isPresent()) {
       waiting.addLast(new Waiting<>(endOffset.getAsLong(), state, responses, deadlineNanos));
     } else if (waiting.isEmpty()) {
-      count(state);
+      publishReplicatedState(state);
       responses.forEach(Response::send);
     } else {
       Waiting<S> last = waiting.getLast();
@@ -99,12 +99,12 @@ final class UnreplicatedStates<S> {
     }
     while (!waiting.isEmpty() && waiting.peekFirst().endOffset() <= highWatermark) {
       Waiting<S> done = waiting.removeFirst();
-      count(done.state());
+      publishReplicatedState(done.state());
       done.responses().forEach(Response::send);
     }
   }
 
-  private void count(S state) {
+  private void publishReplicatedState(S state) {
     replicated = state;
     listener.accept(state);
   }
@@ -113,7 +113,7 @@ final class UnreplicatedStates<S> {
    * Fails the responses whose deadline has passed with COORDINATOR_NOT_AVAILABLE. Their records may
    * still be replicated.
    */
-  void giveUpLate(long nowNanos) {
+  void failOverdueResponses(long nowNanos) {
     for (Waiting<S> each : waiting) {
       if (each.deadlineNanos() <= nowNanos) {
         fail(
@@ -135,7 +135,7 @@ final class UnreplicatedStates<S> {
    * Fails all waiting responses with the given error, and discards the unreplicated states and
    * their actions.
    */
-  void end(ApiException reason) {
+  void failAll(ApiException reason) {
     waiting.forEach(each -> fail(each.responses(), reason));
     waiting.clear();
     actions.clear();

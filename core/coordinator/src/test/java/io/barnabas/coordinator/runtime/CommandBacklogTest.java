@@ -36,7 +36,7 @@ class CommandBacklogTest {
         .isInstanceOf(CoordinatorNotAvailableException.class);
     assertThat(submit("short", 1_000)).isNotDone();
 
-    backlog.decided(queue);
+    backlog.releaseDecided(queue);
     CompletableFuture<Object> second = submit("second", 200_000);
     queue.getFirst().response().complete("done");
     assertThat(first).isCompletedWithValue("done");

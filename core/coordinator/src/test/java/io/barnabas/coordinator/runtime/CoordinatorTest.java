@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CoordinatorTest {
   /** Its disk hangs, for instance. Clients have to find the next leader. */
   @Test
-  void aNodeThatStandsAsideSaysNothing() {
+  void aNodeWithSuspendedLeadershipRefusesRequests() {
     run(
         SimulationOptions.defaults(),
         node -> {
@@ -60,7 +60,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void noTimerGoesOnWhileItsNodeStandsAside() {
+  void timersPauseWhileTheLeadershipIsSuspended() {
     run(
         SimulationOptions.defaults(),
         node -> {
@@ -79,7 +79,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void timersGoOnIfItsNodeIsBackInTheTurnInWhichItStoodAside() {
+  void timersResumeIfTheSuspensionEndsWithinOneTurn() {
     run(
         SimulationOptions.defaults(),
         node -> {
@@ -147,7 +147,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void whatCannotBeAppendedHasNotHappened() {
+  void aDecisionThatCannotBeAppendedHasNoEffect() {
     run(
         SimulationOptions.defaults(),
         node -> {
@@ -182,7 +182,7 @@ class CoordinatorTest {
 
   /** The disk was reported as damaged, and is good: the log is opened again. */
   @Test
-  void aLogThatIsOpenedAnewInTheSameEpochIsLoadedAnew() {
+  void aLogThatIsReopenedInTheSameEpochIsReloaded() {
     run(
         SimulationOptions.defaults(),
         node -> {

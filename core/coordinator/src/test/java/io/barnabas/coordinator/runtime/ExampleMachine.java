@@ -122,7 +122,7 @@ final class ExampleMachine
   }
 
   @Override
-  public State ended(State state, Producer producer, boolean commits) {
+  public State onTransactionEnded(State state, Producer producer, boolean commits) {
     State after = state;
     for (Map.Entry<Draft, String> draft : state.drafts().entrySet()) {
       if (draft.getKey().producerId() == producer.id()) {
@@ -134,7 +134,7 @@ final class ExampleMachine
   }
 
   @Override
-  public CoordinatorDecision<State, String> loaded(State state, ClusterImage image, long nowMs) {
+  public CoordinatorDecision<State, String> onLoaded(State state, ClusterImage image, long nowMs) {
     if (state.texts().containsValue(DEFECT)) {
       throw new IllegalStateException("a defect");
     }
@@ -159,7 +159,7 @@ final class ExampleMachine
   }
 
   @Override
-  public CoordinatorDecision<State, String> deleted(
+  public CoordinatorDecision<State, String> onTopicsDeleted(
       State state, Set<NamedTopic> topics, long nowMs) {
     if (state.texts().containsValue(DEFECT)) {
       throw new IllegalStateException("a defect");
@@ -199,7 +199,7 @@ final class ExampleMachine
   }
 
   @Override
-  public CoordinatorDecision<State, String> expired(State state, String name, long nowMs) {
+  public CoordinatorDecision<State, String> onTimerExpired(State state, String name, long nowMs) {
     if (DEFECT.equals(state.texts().get(name))) {
       throw new IllegalStateException("a defect");
     }

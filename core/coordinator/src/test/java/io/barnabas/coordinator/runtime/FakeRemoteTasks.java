@@ -33,12 +33,12 @@ final class FakeRemoteTasks implements RemoteTasks<ExampleMachine.State, Command
   }
 
   @Override
-  public Set<String> due(ExampleMachine.State state) {
+  public Set<String> dueTasks(ExampleMachine.State state) {
     return state.toPost();
   }
 
   @Override
-  public Command carryOut(String name, int leaderEpoch) {
+  public Command execute(String name, int leaderEpoch) {
     tries.add(name + "@" + leaderEpoch);
     running++;
     mostRunning = Math.max(mostRunning, running);

@@ -23,9 +23,9 @@ class StateMemoryTest {
     AtomicLong bytes = new AtomicLong();
     CountedState state = new CountedState(bytes::get, _ -> 0);
     memory.add(state);
-    assertThat(memory.take(state, new HeapGrowth(2_000, false, false), Optional.empty())).isTrue();
+    assertThat(memory.tryGrow(state, new HeapGrowth(2_000, false, false), Optional.empty())).isTrue();
     bytes.set(2_000);
-    assertThat(memory.take(state, new HeapGrowth(1, false), Optional.empty())).isFalse();
+    assertThat(memory.tryGrow(state, new HeapGrowth(1, false), Optional.empty())).isFalse();
   }
 
   @Test
@@ -37,12 +37,12 @@ class StateMemoryTest {
     CountedState state = new CountedState(bytes::get, _ -> 0);
     memory.add(state);
     Heaps.exhaust(account);
-    assertThat(memory.take(state, new HeapGrowth(100, true), Optional.empty()))
+    assertThat(memory.tryGrow(state, new HeapGrowth(100, true), Optional.empty()))
         .as("a new group")
         .isFalse();
-    assertThat(memory.take(state, new HeapGrowth(2_000, false), Optional.empty())).isTrue();
+    assertThat(memory.tryGrow(state, new HeapGrowth(2_000, false), Optional.empty())).isTrue();
     bytes.addAndGet(2_000);
-    assertThat(memory.take(state, new HeapGrowth(1, false), Optional.empty())).isFalse();
+    assertThat(memory.tryGrow(state, new HeapGrowth(1, false), Optional.empty())).isFalse();
     assertThat(account.of(Heaps.EXAMPLE).refusals()).isEqualTo(2);
 
     bytes.set(0);
@@ -69,7 +69,7 @@ class StateMemoryTest {
 
     boolean grow(String user, String name) {
       HeapGrowth growth = HeapGrowth.of(name, 2_000, !sizes.containsKey(name));
-      boolean isTaken = memory.take(state, growth, Optional.of(user));
+      boolean isTaken = memory.tryGrow(state, growth, Optional.of(user));
       if (isTaken) {
         sizes.merge(name, growth.bytes(), Long::sum);
       }

@@ -21,9 +21,9 @@ class UnreplicatedStatesTest {
 
     states.advance(4);
     assertThat(ran).containsExactly("loaded");
-    states.giveUpLate(1);
+    states.failOverdueResponses(1);
     states.advance(5);
-    states.end(new NotCoordinatorException("deposed"));
+    states.failAll(new NotCoordinatorException("deposed"));
     states.advance(9);
     assertThat(ran).containsExactly("loaded", "first");
   }

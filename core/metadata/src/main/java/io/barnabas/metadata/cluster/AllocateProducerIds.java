@@ -14,7 +14,7 @@ public record AllocateProducerIds(int brokerId, long brokerEpoch)
   public static final int BLOCK_LENGTH = 1000;
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 

@@ -38,7 +38,7 @@ public record BrokerHeartbeat(
     List<Uuid> offlineDirectories,
     Optional<List<Uuid>> cordonedDirectories,
     List<Uuid> fullDirectories)
-    implements Command<BrokerHeartbeat.Heard> {
+    implements Command<BrokerHeartbeat.Response> {
   public BrokerHeartbeat {
     offlineDirectories = List.copyOf(offlineDirectories);
     cordonedDirectories = cordonedDirectories.map(List::copyOf);
@@ -46,7 +46,7 @@ public record BrokerHeartbeat(
   }
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 
@@ -57,12 +57,12 @@ public record BrokerHeartbeat(
    * @throws StaleBrokerEpochException if it has registered again since
    */
   @Override
-  public Decision<Heard> decide(ClusterImage image, long nowMs) {
+  public Decision<Response> decide(ClusterImage image, long nowMs) {
     BrokerImage broker = sender(image);
     boolean caughtUp = isCaughtUp(image);
-    State next = next(image, broker, caughtUp);
+    State next = nextState(image, broker, caughtUp);
     List<MetadataRecord> records = new ArrayList<>();
-    BrokerImage online = full(cordoned(withoutOffline(broker)));
+    BrokerImage online = withReportedFullDirectories(withReportedCordons(withoutOffline(broker)));
     if (!online.equals(broker)) {
       records.add(new MetadataRecord.BrokerRegistered(online));
     }
@@ -75,25 +75,25 @@ public record BrokerHeartbeat(
             next.hangs(),
             Cause.of(causeOf(broker, next), id));
     Causes trigger = Causes.of(Cause.Type.REPLICA_RETURNED, id);
-    if (!online.as(part).equals(online)) {
+    if (!online.withStateFrom(part).equals(online)) {
       records.add(part);
-      trigger = part.cause().isLoss() ? Causes.of(part.cause()) : trigger;
+      trigger = part.cause().canCostLeadershipOrIsr() ? Causes.of(part.cause()) : trigger;
     }
     if (!records.isEmpty()) {
-      records.addAll(new Elections(image.apply(records)).after(id, trigger));
+      records.addAll(new Elections(image.apply(records)).changesAfterBrokerChange(id, trigger));
     }
-    return new Decision<>(records, new Heard(caughtUp, next.fenced(), next.shouldShutDown()));
+    return new Decision<>(records, new Response(caughtUp, next.fenced(), next.shouldShutDown()));
   }
 
   /**
    * Returns the response that reflects the broker's current state, for use while this heartbeat's
    * changes are not committed; empty if the heartbeat will be refused.
    */
-  public Optional<Heard> undecided(ClusterImage image) {
+  public Optional<Response> provisionalResponse(ClusterImage image) {
     return image
         .broker(id)
         .filter(broker -> broker.epoch() == epoch)
-        .map(broker -> new Heard(isCaughtUp(image), broker.fenced(), false));
+        .map(broker -> new Response(isCaughtUp(image), broker.fenced(), false));
   }
 
   private boolean isCaughtUp(ClusterImage image) {
@@ -115,7 +115,7 @@ public record BrokerHeartbeat(
   private record State(
       boolean fenced, boolean inControlledShutdown, boolean hangs, boolean shouldShutDown) {}
 
-  private State next(ClusterImage image, BrokerImage broker, boolean caughtUp) {
+  private State nextState(ClusterImage image, BrokerImage broker, boolean caughtUp) {
     boolean cannotServe = cannotServe(image, broker);
     if (broker.fenced()) {
       boolean joins = !wantShutDown && !cannotServe && caughtUp;
@@ -145,22 +145,22 @@ public record BrokerHeartbeat(
   }
 
   private boolean cannotServe(ClusterImage image, BrokerImage broker) {
-    return hasNoDirectoryLeft(broker) || (wantFence && !new Elections(image).isNeeded(broker));
+    return hasNoDirectoryLeft(broker) || (wantFence && !new Elections(image).isOnlyPossibleLeader(broker));
   }
 
   private boolean hasNoDirectoryLeft(BrokerImage broker) {
     return !broker.directories().isEmpty() && offlineDirectories.containsAll(broker.directories());
   }
 
-  private BrokerImage cordoned(BrokerImage broker) {
+  private BrokerImage withReportedCordons(BrokerImage broker) {
     return cordonedDirectories
         .map(all -> broker.directories().stream().filter(all::contains).toList())
-        .map(broker::cordoning)
+        .map(broker::withCordonedDirectories)
         .orElse(broker);
   }
 
-  private BrokerImage full(BrokerImage broker) {
-    return broker.withoutSpaceIn(
+  private BrokerImage withReportedFullDirectories(BrokerImage broker) {
+    return broker.withFullDirectories(
         broker.directories().stream().filter(fullDirectories::contains).toList());
   }
 
@@ -184,7 +184,7 @@ public record BrokerHeartbeat(
         remaining.add(each);
       }
     }
-    return broker.in(remaining, former);
+    return broker.withDirectories(remaining, former);
   }
 
   /**
@@ -193,5 +193,5 @@ public record BrokerHeartbeat(
    * @param fenced whether it leads nothing and is hidden from clients
    * @param shouldShutDown whether it no longer leads anything, so that it can stop
    */
-  public record Heard(boolean caughtUp, boolean fenced, boolean shouldShutDown) {}
+  public record Response(boolean caughtUp, boolean fenced, boolean shouldShutDown) {}
 }

@@ -34,13 +34,13 @@ public final class ClusterDefaults {
    * @param unclean the file's value of unclean.leader.election.enable, which is used in the same
    * way
    */
-  public static List<MetadataRecord> atActivation(
+  public static List<MetadataRecord> recordsAtActivation(
       ClusterImage image, Optional<String> minInsyncReplicas, Optional<String> unclean) {
     List<MetadataRecord> records =
         new ArrayList<>(
             minInsyncReplicas.isPresent() && !isSet(image)
                 ? List.of(changed(Elections.MIN_INSYNC_REPLICAS, minInsyncReplicas.get()))
-                : ofBrokers(image));
+                : recordsForBrokerCount(image));
     if (unclean.isPresent() && !image.configsOf(ALL_BROKERS).containsKey(Elections.UNCLEAN)) {
       records.add(changed(Elections.UNCLEAN, unclean.get()));
     }
@@ -52,14 +52,14 @@ public final class ClusterDefaults {
    * Returns the records that set the default min.insync.replicas to 2 if the cluster has three
    * brokers and no such setting yet. Existing topics with two replicas get 1 as their own setting.
    */
-  public static List<MetadataRecord> ofBrokers(ClusterImage image) {
+  public static List<MetadataRecord> recordsForBrokerCount(ClusterImage image) {
     if (!hasEnoughBrokers(image) || isSet(image)) {
       return List.of();
     }
     List<MetadataRecord> records = new ArrayList<>();
     for (String name : new TreeSet<>(image.topicIds().keySet())) {
       ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
-      if (keepsMinimum(image.topicByName(name).orElseThrow())
+      if (keepsFormerMinInsyncReplicas(image.topicByName(name).orElseThrow())
           && !image.configsOf(topic).containsKey(Elections.MIN_INSYNC_REPLICAS)) {
         records.add(
             new MetadataRecord.ConfigChanged(
@@ -75,7 +75,7 @@ public final class ClusterDefaults {
    * default, a partition with two replicas would refuse acks=all during each restart. Internal
    * topics use the new default, because the balancer gives them a third replica.
    */
-  private static boolean keepsMinimum(TopicImage topic) {
+  private static boolean keepsFormerMinInsyncReplicas(TopicImage topic) {
     return !TopicImage.isInternal(topic.name())
         && topic.partitions().values().stream()
             .anyMatch(each -> each.replicas().size() - each.removingReplicas().size() == 2);

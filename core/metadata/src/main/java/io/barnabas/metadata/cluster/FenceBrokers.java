@@ -22,7 +22,7 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
   }
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 
@@ -52,7 +52,7 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
     if (!fenced.isEmpty()) {
       records.addAll(
           new Elections(image.apply(records))
-              .without(fenced, new Causes(causes.getFirst(), causes)));
+              .changesWithoutBrokers(fenced, new Causes(causes.getFirst(), causes)));
     }
     return new Decision<>(records, fenced.stream().sorted().toList());
   }

@@ -59,7 +59,7 @@ public record IntendedVoters(List<Integer> controllers, List<Integer> named, int
     TaggedField.BOOTSTRAP_SERVERS.putInt(response, bootstrapServers);
   }
 
-  public static IntendedVoters in(ApiMessage response) {
+  public static IntendedVoters readFrom(ApiMessage response) {
     return new IntendedVoters(
         TaggedField.CONTROLLERS.findInts(response),
         TaggedField.NAMED_VOTERS.findInts(response),

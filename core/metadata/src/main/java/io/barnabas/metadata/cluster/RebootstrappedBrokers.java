@@ -40,16 +40,16 @@ public final class RebootstrappedBrokers {
     List<MetadataRecord> records = new ArrayList<>();
     for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
       BrokerImage away =
-          broker.as(
+          broker.withStateFrom(
               new MetadataRecord.BrokerChanged(
                   broker.id(), broker.epoch(), true, false, false, cause));
       // The cluster does not wait for a directory that the image does not list.
       records.add(
           new MetadataRecord.BrokerRegistered(
-              givenUp.contains(broker.id()) ? away.in(List.of(), List.of()) : away, cause));
+              givenUp.contains(broker.id()) ? away.withDirectories(List.of(), List.of()) : away, cause));
     }
     records.addAll(
-        new Elections(image.apply(records)).without(image.brokers().keySet(), Causes.of(cause)));
+        new Elections(image.apply(records)).changesWithoutBrokers(image.brokers().keySet(), Causes.of(cause)));
     return records;
   }
 
@@ -62,7 +62,7 @@ public final class RebootstrappedBrokers {
    * Returns whether a partition is leaderless because all of its registered ISR and ELR members are
    * brokers that were declared lost, which may still return with its records.
    */
-  public static boolean areAwaited(ClusterImage image, PartitionImage partition) {
+  public static boolean waitsForGivenUpBrokers(ClusterImage image, PartitionImage partition) {
     return partition.replicas().size() > 1
         && partition.leader() == PartitionImage.NO_LEADER
         && reliedOn(partition).anyMatch(image.brokers()::containsKey)
@@ -88,7 +88,7 @@ public final class RebootstrappedBrokers {
    * left to wait for.
    * @param after the image with the broker's new state
    */
-  static List<MetadataRecord> withoutHope(ClusterImage before, int broker, ClusterImage after) {
+  static List<MetadataRecord> recordsToStopWaitingFor(ClusterImage before, int broker, ClusterImage after) {
     List<MetadataRecord> records = new ArrayList<>();
     BrokerImage known = before.brokers().get(broker);
     if (known == null || !isGivenUp(known)) {
@@ -101,9 +101,9 @@ public final class RebootstrappedBrokers {
           .forEach((number, state) -> {
             PartitionImage earlier = before.partition(topic.id(), number).orElseThrow();
             if (reliedOn(earlier).anyMatch(each -> each == broker)
-                && areAwaited(before, earlier)
+                && waitsForGivenUpBrokers(before, earlier)
                 && isLost(after, state)) {
-              compared.add(RestoredMetadata.waiting(number, state));
+              compared.add(RestoredMetadata.changeToAwaitComparison(number, state));
             }
           });
       if (!compared.isEmpty()) {
@@ -115,8 +115,8 @@ public final class RebootstrappedBrokers {
   }
 
   private static boolean isLost(ClusterImage image, PartitionImage partition) {
-    return !RestoredMetadata.isWaiting(partition)
-        && ElectNewest.isLost(image, partition, Set.of())
+    return !RestoredMetadata.isAwaitingComparison(partition)
+        && ElectNewest.hasNoCompleteReplicaToWaitFor(image, partition, Set.of())
         && partition.replicas().stream()
             .anyMatch(broker -> ElectNewest.mayHaveRecords(image, partition, broker));
   }

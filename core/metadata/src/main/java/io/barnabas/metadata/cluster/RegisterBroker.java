@@ -41,7 +41,7 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
    * The maximum number of former data directories that are remembered for a broker. If its disks
    * are replaced repeatedly, the oldest are forgotten.
    */
-  private static final int MOST_FORMER = 16;
+  private static final int MAX_FORMER_DIRECTORIES = 16;
 
   public enum Files {
     /** The files are as the broker's last incarnation left them at a clean shutdown. */
@@ -125,7 +125,7 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
   }
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 
@@ -157,21 +157,21 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
             identity.rack(),
             identity.endpoints(),
             identity.directories(),
-            former(image, before),
+            formerDirectories(image, before),
             identity.features(),
             !mode.isStandalone() && (before == null || !again || before.fenced()),
             before != null && again && before.inControlledShutdown(),
             before != null && again && before.hangs(),
-            before == null ? List.of() : those(before.cordoned()),
-            before == null ? List.of() : those(before.full()));
+            before == null ? List.of() : retainCurrentDirectories(before.cordoned()),
+            before == null ? List.of() : retainCurrentDirectories(before.full()));
     Cause start =
-        Cause.of(isFirstStart(before) ? Cause.Type.FIRST_START : restart(), identity.id());
+        Cause.of(isFirstStart(before) ? Cause.Type.FIRST_START : restartCause(), identity.id());
     List<MetadataRecord> records = new ArrayList<>();
     if (!broker.equals(before)) {
       records.add(new MetadataRecord.BrokerRegistered(broker, start));
     }
     if (!mode.isStandalone()) {
-      records.addAll(ClusterDefaults.ofBrokers(image.apply(records)));
+      records.addAll(ClusterDefaults.recordsForBrokerCount(image.apply(records)));
     }
     if (before == null
         && !mode.isStandalone()
@@ -179,15 +179,15 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
         && ReleaseLevels.hasBalancer(image)) {
       image
           .balancer()
-          .marking(new Mark(Mark.Kind.FILLING, identity.id()), true)
+          .recordsToSetMark(new Mark(Mark.Kind.FILLING, identity.id()), true)
           .forEach(records::add);
     }
     if (!again) {
       Elections elections = new Elections(image.apply(records));
-      Set<Uuid> restored = restored(before);
+      Set<Uuid> restored = returnedDirectories(before);
       records.addAll(
           mode.isStandalone()
-              ? elections.leadingAnew(identity.id())
+              ? elections.changesWithNewLeaderEpochs(identity.id())
               : elections.afterRestart(
                   new Elections.Restart(
                       start,
@@ -196,7 +196,7 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
                       storage.files() != Files.AS_LEFT,
                       storage.unflushed(),
                       mode.silentBrokers())));
-      records.addAll(RebootstrappedBrokers.withoutHope(image, identity.id(), image.apply(records)));
+      records.addAll(RebootstrappedBrokers.recordsToStopWaitingFor(image, identity.id(), image.apply(records)));
     }
     return new Decision<>(records, new Registered(broker.epoch()));
   }
@@ -209,7 +209,7 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
     return before == null || before.incarnation().equals(Uuid.ZERO_UUID);
   }
 
-  private Cause.Type restart() {
+  private Cause.Type restartCause() {
     return switch (storage.files()) {
       case AS_LEFT -> Cause.Type.RESTART;
       case CRASHED -> Cause.Type.CRASH;
@@ -223,8 +223,8 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
    * then. While the newest files of any replica are missing, directories that have returned stay in
    * the list.
    */
-  private List<FormerDirectory> former(ClusterImage image, @Nullable BrokerImage before) {
-    Map<Uuid, Long> epochs = suspects(before);
+  private List<FormerDirectory> formerDirectories(ClusterImage image, @Nullable BrokerImage before) {
+    Map<Uuid, Long> epochs = missingOrOlderDirectories(before);
     if (epochs.isEmpty()) {
       return List.of();
     }
@@ -250,14 +250,14 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
     });
     // Directories without a known replica are forgotten first.
     all.sort(Comparator.comparing(each -> named.contains(each.id())));
-    return all.subList(Math.max(0, all.size() - MOST_FORMER), all.size());
+    return all.subList(Math.max(0, all.size() - MAX_FORMER_DIRECTORIES), all.size());
   }
 
   /**
    * Returns the directories that are missing, were missing, or have returned as an older copy, each
    * with the broker epoch of its last use.
    */
-  private Map<Uuid, Long> suspects(@Nullable BrokerImage before) {
+  private Map<Uuid, Long> missingOrOlderDirectories(@Nullable BrokerImage before) {
     Map<Uuid, Long> epochs = new LinkedHashMap<>();
     if (before != null) {
       before.former().forEach(each -> epochs.put(each.id(), each.epoch()));
@@ -279,7 +279,7 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
    * Returns those of the given directories that the broker still has. They stay cordoned or full
    * until a heartbeat says otherwise.
    */
-  private List<Uuid> those(List<Uuid> some) {
+  private List<Uuid> retainCurrentDirectories(List<Uuid> some) {
     return some.stream().filter(identity.directories()::contains).toList();
   }
 
@@ -291,7 +291,7 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
    * Returns the directories that were missing at the previous registration, and have returned
    * exactly as the broker last left them.
    */
-  private Set<Uuid> restored(@Nullable BrokerImage before) {
+  private Set<Uuid> returnedDirectories(@Nullable BrokerImage before) {
     return before == null
         ? Set.of()
         : before.former().stream()

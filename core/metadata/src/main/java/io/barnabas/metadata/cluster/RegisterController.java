@@ -15,7 +15,7 @@ public record RegisterController(MetadataRecord.ControllerImage controller)
     implements Command<RegisterController.Registered> {
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 

@@ -40,8 +40,8 @@ public final class SkippedEpochsAndIds {
    * Returns the records that skip broker epochs, producer IDs, leader epochs and partition epochs
    * after a re-bootstrap. They change no leader.
    */
-  public static List<MetadataRecord> after(ClusterImage image, long nowMs) {
-    return after(image, nowMs, Cause.of(Cause.Type.REBOOTSTRAP), (_, known) -> known);
+  public static List<MetadataRecord> skipRecords(ClusterImage image, long nowMs) {
+    return skipRecords(image, nowMs, Cause.of(Cause.Type.REBOOTSTRAP), (_, known) -> known);
   }
 
   /**
@@ -49,7 +49,7 @@ public final class SkippedEpochsAndIds {
    * when logs may have higher leader epochs than the image.
    * @param usedEpoch gives a partition's highest used leader epoch, from the epoch in the image
    */
-  public static List<MetadataRecord> after(
+  public static List<MetadataRecord> skipRecords(
       ClusterImage image,
       long nowMs,
       Cause cause,
@@ -58,14 +58,14 @@ public final class SkippedEpochsAndIds {
     records.add(
         new MetadataRecord.BrokerEpochsUsed(
             Math.max(image.lastBrokerEpoch(), image.version()) + BROKER_EPOCHS));
-    records.add(ofProducers(image.nextProducerId(), nowMs));
+    records.add(skipProducerIdsRecord(image.nextProducerId(), nowMs));
     for (TopicImage topic : image.topics().values()) {
       List<MetadataRecord.LeaderAndIsr> led = new ArrayList<>();
       topic
           .partitions()
           .forEach((number, state) -> {
             TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-            led.add(ledLater(number, state, usedEpoch.applyAsInt(id, state.leaderEpoch())));
+            led.add(withSkippedEpochs(number, state, usedEpoch.applyAsInt(id, state.leaderEpoch())));
           });
       records.add(new MetadataRecord.LeadersChanged(topic.id(), led, Causes.of(cause)));
     }
@@ -78,7 +78,7 @@ public final class SkippedEpochsAndIds {
    * and so that two jumps from the same backup differ.
    * @param next the highest known value of the counter
    */
-  public static MetadataRecord ofProducers(long next, long nowMs) {
+  public static MetadataRecord skipProducerIdsRecord(long next, long nowMs) {
     long byTime = nowMs * PRODUCER_IDS_PER_MS;
     return new MetadataRecord.ProducerIdsAllocated(
         Math.max(byTime, next + PRODUCER_IDS + Math.floorMod(byTime, PRODUCER_IDS)));
@@ -108,7 +108,7 @@ public final class SkippedEpochsAndIds {
     return known + LEADER_EPOCHS;
   }
 
-  private static MetadataRecord.LeaderAndIsr ledLater(
+  private static MetadataRecord.LeaderAndIsr withSkippedEpochs(
       int partition, PartitionImage state, int usedEpoch) {
     return new MetadataRecord.LeaderAndIsr(
         partition,

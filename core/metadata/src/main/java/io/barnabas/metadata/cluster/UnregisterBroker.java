@@ -37,7 +37,7 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     }
     MetadataRecord.BrokerImage broker = image.brokers().get(id);
     if (broker == null && !records.isEmpty()) {
-      image.balancer().marking(new Mark(Mark.Kind.MAINTENANCE, id), false).forEach(records::add);
+      image.balancer().recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, id), false).forEach(records::add);
       return new Decision<>(records, new Unregistered());
     }
     if (broker == null) {
@@ -46,7 +46,7 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     }
     records.add(new MetadataRecord.BrokerUnregistered(id, broker.epoch()));
     for (Mark.Kind kind : List.of(Mark.Kind.MAINTENANCE, Mark.Kind.FILLING)) {
-      image.balancer().marking(new Mark(kind, id), false).forEach(records::add);
+      image.balancer().recordsToSetMark(new Mark(kind, id), false).forEach(records::add);
     }
     // Remove the cordon, or a later broker with this ID would get no replicas.
     ConfigResource settings = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
@@ -57,12 +57,12 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     // hold it where it is.
     image.balancer().pinned().entrySet().stream()
         .filter(pin -> pin.getValue().contains(id))
-        .flatMap(pin -> image.balancer().pinning(pin.getKey(), false))
+        .flatMap(pin -> image.balancer().recordsToSetPin(pin.getKey(), false))
         .forEach(records::add);
     records.addAll(
         new Elections(image.apply(records))
-            .without(Set.of(id), Causes.of(Cause.Type.UNREGISTERED, id)));
-    records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
+            .changesWithoutBrokers(Set.of(id), Causes.of(Cause.Type.UNREGISTERED, id)));
+    records.addAll(RebootstrappedBrokers.recordsToStopWaitingFor(image, id, image.apply(records)));
     return new Decision<>(records, new Unregistered());
   }
 

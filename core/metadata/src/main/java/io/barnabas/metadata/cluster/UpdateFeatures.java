@@ -31,7 +31,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
    * This many fit into one metadata log entry; further partitions stay unpinned, so that they do
    * not prevent the upgrade.
    */
-  private static final int MOST_PINS = 150_000;
+  private static final int MAX_PINS = 150_000;
 
   public UpdateFeatures {
     updates = List.copyOf(updates);
@@ -62,7 +62,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
     }
     if (!ReleaseLevels.hasBalancer(image)
         && Features.release(image, records) >= ReleaseLevels.BALANCER) {
-      image.balancer().marking(Mark.UPGRADED, true).forEach(records::add);
+      image.balancer().recordsToSetMark(Mark.UPGRADED, true).forEach(records::add);
       records.addAll(pinsOfEarlierPlacements(image));
     }
     return new Decision<>(
@@ -79,8 +79,8 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
         .filter(topic -> image.brokers().size() > 1 && !TopicImage.isInternal(topic.name()))
         .flatMap(
             topic -> topic.partitions().keySet().stream().map(n -> new PartitionId(topic.id(), n)))
-        .limit(MOST_PINS)
-        .flatMap(id -> image.balancer().pinning(id, true))
+        .limit(MAX_PINS)
+        .flatMap(id -> image.balancer().recordsToSetPin(id, true))
         .toList();
   }
 
@@ -112,7 +112,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
   }
 
   private static boolean isKnownToAll(ClusterImage image, String feature) {
-    return UpgradeObstacle.nodes(image).values().stream()
+    return UpgradeObstacle.supportedFeaturesByNode(image).values().stream()
         .allMatch(said -> UpgradeObstacle.range(said, feature).maxLevel() > 0);
   }
 
@@ -142,7 +142,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
               + " safe or unsafe downgrade.");
     }
     if (update.level() < current && update.feature().equals(Features.RELEASE)) {
-      Optional<String> obstacle = ReleaseLevels.obstacleBelow(image, update.level());
+      Optional<String> obstacle = ReleaseLevels.downgradeObstacle(image, update.level());
       if (obstacle.isPresent()) {
         return obstacle;
       }
@@ -159,7 +159,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
     if (own.isPresent()) {
       return own;
     }
-    for (Map.Entry<String, List<FeatureRange>> node : UpgradeObstacle.nodes(image).entrySet()) {
+    for (Map.Entry<String, List<FeatureRange>> node : UpgradeObstacle.supportedFeaturesByNode(image).entrySet()) {
       Optional<String> reason =
           node.getKey().equals("Controller " + nodeId)
               ? Optional.empty()

@@ -19,10 +19,10 @@ public final class UpgradeObstacle {
    * does. A node blocks it by running an older release. So does a fenced broker: it may have to be
    * downgraded, and cannot show that it runs well with the new release.
    */
-  public static Optional<String> in(ClusterImage image) {
-    for (Map.Entry<String, List<FeatureRange>> node : nodes(image).entrySet()) {
+  public static Optional<String> find(ClusterImage image) {
+    for (Map.Entry<String, List<FeatureRange>> node : supportedFeaturesByNode(image).entrySet()) {
       if (!supports(node.getValue(), Features.RELEASE, Features.newestRelease())) {
-        return Optional.of("%s runs an older one.".formatted(node.getKey()));
+        return Optional.of("%s runs an older release.".formatted(node.getKey()));
       }
     }
     return image.brokers().values().stream()
@@ -36,7 +36,7 @@ public final class UpgradeObstacle {
    * Returns the feature levels that each registered node supports, by a display name such as
    * "Broker 1", with controllers first.
    */
-  static Map<String, List<FeatureRange>> nodes(ClusterImage image) {
+  static Map<String, List<FeatureRange>> supportedFeaturesByNode(ClusterImage image) {
     Map<String, List<FeatureRange>> nodes = new LinkedHashMap<>();
     new TreeMap<>(image.controllers())
         .forEach((id, controller) -> {

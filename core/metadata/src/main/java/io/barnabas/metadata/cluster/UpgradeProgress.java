@@ -36,7 +36,7 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
    * Reads the upgrade progress from a response's tagged field; empty if the response comes from the
    * first release, which lacks the field.
    */
-  public static Optional<UpgradeProgress> in(ApiMessage response) {
+  public static Optional<UpgradeProgress> readFrom(ApiMessage response) {
     return TaggedField.UPGRADE_PROGRESS
         .find(response)
         .filter(bytes -> bytes.length >= BYTES)

@@ -29,12 +29,12 @@ final class BalancerEvents {
     this.entry = entry;
     this.timeMs = timeMs;
     this.events = events;
-    lostVoters = new ArrayList<>(before.marked(Mark.Kind.VOTER_LOST));
+    lostVoters = new ArrayList<>(before.nodesMarked(Mark.Kind.VOTER_LOST));
   }
 
-  void take(BalancerChange change) {
+  void emitEventsFor(BalancerChange change) {
     switch (change) {
-      case BalancerChange.Marked(Mark mark, boolean isSet) -> take(mark, isSet);
+      case BalancerChange.Marked(Mark mark, boolean isSet) -> emitEventsFor(mark, isSet);
       case BalancerChange.Stalled(Optional<Cause> cause) ->
           emit(
               cause.isPresent() ? EventKind.BALANCER_STALLED : EventKind.BALANCER_STALL_ENDED,
@@ -47,7 +47,7 @@ final class BalancerEvents {
     }
   }
 
-  private void take(Mark mark, boolean isSet) {
+  private void emitEventsFor(Mark mark, boolean isSet) {
     int node = mark.node();
     switch (mark.kind()) {
       case PAUSED ->

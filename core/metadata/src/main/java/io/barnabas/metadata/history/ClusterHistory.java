@@ -59,7 +59,7 @@ public final class ClusterHistory {
 
   private record Topic(String name, List<Timeline> partitions) {
     Topic within(int shareBytes) {
-      return new Topic(name, partitions.stream().map(each -> each.within(shareBytes)).toList());
+      return new Topic(name, partitions.stream().map(each -> each.trimmedTo(shareBytes)).toList());
     }
   }
 
@@ -97,7 +97,7 @@ public final class ClusterHistory {
   /**
    * Returns the events of brokers, the active controller and the balancer, in no particular order.
    */
-  public Stream<StoredEvent> ofNodes() {
+  public Stream<StoredEvent> nodeEvents() {
     return nodes.values().stream().flatMap(each -> each.events(Optional.empty()).stream());
   }
 
@@ -107,7 +107,7 @@ public final class ClusterHistory {
    * @param topicNames selects the topics
    * @param partition selects one partition of each topic; empty for all
    */
-  public Stream<StoredEvent> ofPartitions(Predicate<String> topicNames, OptionalInt partition) {
+  public Stream<StoredEvent> partitionEvents(Predicate<String> topicNames, OptionalInt partition) {
     return topics.entrySet().stream()
         .filter(topic -> topicNames.test(topic.getValue().name()))
         .flatMap(topic -> events(topic.getKey(), topic.getValue(), partition));
@@ -210,7 +210,7 @@ public final class ClusterHistory {
       if (newNodes.size() > nodes.size()) {
         forgetFormerNodes();
         int nodeShare = share(NODES_BYTES, newNodes.size());
-        newNodes.forEach((id, each) -> newNodes = newNodes.plus(id, each.within(nodeShare)));
+        newNodes.forEach((id, each) -> newNodes = newNodes.plus(id, each.trimmedTo(nodeShare)));
       }
       return new ClusterHistory(
           OptionalLong.of(firstMs), sequence, newNodes, newTopics, newPartitions);

@@ -25,16 +25,16 @@ public record DecisionEvents(long timeMs, List<ClusterEvent> events, List<Uuid> 
     BalancerEvents balancer = new BalancerEvents(before.balancer(), records, timeMs, events::add);
     for (MetadataRecord record : records) {
       switch (record) {
-        case MetadataRecord.TopicCreated created -> partitions.take(created);
-        case MetadataRecord.PartitionAdded added -> partitions.take(added);
-        case MetadataRecord.PartitionChanged changed -> partitions.take(changed);
-        case MetadataRecord.LeadersChanged changed -> partitions.take(changed);
+        case MetadataRecord.TopicCreated created -> partitions.emitEventsFor(created);
+        case MetadataRecord.PartitionAdded added -> partitions.emitEventsFor(added);
+        case MetadataRecord.PartitionChanged changed -> partitions.emitEventsFor(changed);
+        case MetadataRecord.LeadersChanged changed -> partitions.emitEventsFor(changed);
         case MetadataRecord.TopicDeleted(Uuid id) -> deleted.add(id);
-        case MetadataRecord.BrokerRegistered registered -> nodes.take(registered);
-        case MetadataRecord.BrokerChanged changed -> nodes.take(changed);
-        case MetadataRecord.BrokerUnregistered unregistered -> nodes.take(unregistered);
-        case MetadataRecord.ControllerActivated activated -> nodes.take(activated);
-        case MetadataRecord.BalancerChanged changed -> balancer.take(changed.change());
+        case MetadataRecord.BrokerRegistered registered -> nodes.emitEventsFor(registered);
+        case MetadataRecord.BrokerChanged changed -> nodes.emitEventsFor(changed);
+        case MetadataRecord.BrokerUnregistered unregistered -> nodes.emitEventsFor(unregistered);
+        case MetadataRecord.ControllerActivated activated -> nodes.emitEventsFor(activated);
+        case MetadataRecord.BalancerChanged changed -> balancer.emitEventsFor(changed.change());
         default -> {}
       }
     }

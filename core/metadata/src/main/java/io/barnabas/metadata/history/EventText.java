@@ -85,8 +85,8 @@ public final class EventText {
       case PARTITION_CREATED ->
           "Created with replicas %s and leader %s".formatted(ids(after.replicas()), leader(after));
       case LEADER_CHANGED -> election(event.transition()) + " (was " + leader(before) + ")";
-      case ISR_SHRANK -> "Shrinking ISR" + fromTo(both(before, after), after.isr());
-      case ISR_EXPANDED -> "Expanding ISR" + fromTo(before.isr(), both(before, after));
+      case ISR_SHRANK -> "Shrinking ISR" + fromTo(unionOfIsrs(before, after), after.isr());
+      case ISR_EXPANDED -> "Expanding ISR" + fromTo(before.isr(), unionOfIsrs(before, after));
       case REPLICAS_CHANGED -> "Reassigning replicas" + fromTo(before.replicas(), after.replicas());
       case REPLICA_ADDED -> "Adding a replica on broker " + event.node();
       default -> throw new IllegalArgumentException("No event of a partition: " + event);
@@ -97,7 +97,7 @@ public final class EventText {
    * Returns the union of the old and the new ISR. A change that both adds and removes replicas is
    * described as an expansion to this union, followed by a shrink.
    */
-  private static List<Integer> both(State before, State after) {
+  private static List<Integer> unionOfIsrs(State before, State after) {
     return Stream.concat(before.isr().stream(), after.isr().stream()).distinct().toList();
   }
 

@@ -25,23 +25,23 @@ final class NodeEvents {
     brokers = image.brokers();
   }
 
-  void take(MetadataRecord.BrokerRegistered record) {
+  void emitEventsFor(MetadataRecord.BrokerRegistered record) {
     change(record.broker(), record.cause());
   }
 
-  void take(MetadataRecord.BrokerChanged record) {
+  void emitEventsFor(MetadataRecord.BrokerChanged record) {
     BrokerImage before = brokers.get(record.id());
     if (before != null) {
-      change(before.as(record), record.cause());
+      change(before.withStateFrom(record), record.cause());
     }
   }
 
-  void take(MetadataRecord.BrokerUnregistered record) {
+  void emitEventsFor(MetadataRecord.BrokerUnregistered record) {
     brokers = brokers.minus(record.id());
     emit(EventKind.BROKER_UNREGISTERED, record.id(), Cause.Type.UNREGISTERED);
   }
 
-  void take(MetadataRecord.ControllerActivated record) {
+  void emitEventsFor(MetadataRecord.ControllerActivated record) {
     emit(EventKind.CONTROLLER_CHANGED, record.id(), whyActive(record.id()));
   }
 
@@ -73,7 +73,7 @@ final class NodeEvents {
     if (before == null || before.epoch() != after.epoch()) {
       emit(EventKind.BROKER_REGISTERED, id, cause);
     } else if (cause.type() != Cause.Type.REBOOTSTRAP) {
-      compare(before, after, cause);
+      emitDiskAndShutdownEvents(before, after, cause);
     }
     if (wasFenced && !after.fenced()) {
       emit(EventKind.BROKER_UNFENCED, id, cause);
@@ -84,7 +84,7 @@ final class NodeEvents {
    * Emits the events for a broker's disk problems and controlled shutdown, by comparing two states
    * of the same registration.
    */
-  private void compare(BrokerImage before, BrokerImage after, Cause cause) {
+  private void emitDiskAndShutdownEvents(BrokerImage before, BrokerImage after, Cause cause) {
     int id = after.id();
     if (!after.directories().containsAll(before.directories())) {
       emit(EventKind.DISK_IMPAIRED, id, Cause.Type.DISK_FAILED);

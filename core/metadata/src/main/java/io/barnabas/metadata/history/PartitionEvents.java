@@ -32,11 +32,11 @@ final class PartitionEvents {
     this.events = events;
   }
 
-  void take(MetadataRecord.TopicCreated record) {
+  void emitEventsFor(MetadataRecord.TopicCreated record) {
     createdTopics.put(record.id(), record.name());
   }
 
-  void take(MetadataRecord.PartitionAdded record) {
+  void emitEventsFor(MetadataRecord.PartitionAdded record) {
     TopicIdPartition id = id(record.topicId(), record.partition());
     PartitionImage state = record.state();
     changed.put(id, state);
@@ -47,16 +47,16 @@ final class PartitionEvents {
     emitter.emitAddedReplicas(created);
   }
 
-  void take(MetadataRecord.PartitionChanged record) {
+  void emitEventsFor(MetadataRecord.PartitionChanged record) {
     TopicIdPartition id = id(record.topicId(), record.partition());
-    change(id, present(id), record.state(), record.causes());
+    change(id, currentState(id), record.state(), record.causes());
   }
 
-  void take(MetadataRecord.LeadersChanged record) {
+  void emitEventsFor(MetadataRecord.LeadersChanged record) {
     for (MetadataRecord.LeaderAndIsr each : record.partitions()) {
       TopicIdPartition id = id(record.topicId(), each.partition());
-      PartitionImage before = present(id);
-      change(id, before, before.led(each), record.causes());
+      PartitionImage before = currentState(id);
+      change(id, before, before.withLeaderAndIsr(each), record.causes());
     }
   }
 
@@ -68,7 +68,7 @@ final class PartitionEvents {
         created != null ? created : image.topicById(topicId).orElseThrow().name());
   }
 
-  private PartitionImage present(TopicIdPartition id) {
+  private PartitionImage currentState(TopicIdPartition id) {
     PartitionImage found = changed.get(id);
     return found != null ? found : image.partition(id.topicId(), id.partition()).orElseThrow();
   }
@@ -88,15 +88,15 @@ final class PartitionEvents {
     }
     for (int replica : after.isr()) {
       if (!before.isr().contains(replica)) {
-        emitter.emit(EventKind.ISR_EXPANDED, replica, causes.about(replica));
+        emitter.emit(EventKind.ISR_EXPANDED, replica, causes.causeForReplica(replica));
       }
     }
     if (before.leader() != after.leader()) {
-      emitter.emit(EventKind.LEADER_CHANGED, after.leader(), causes.about(before.leader()));
+      emitter.emit(EventKind.LEADER_CHANGED, after.leader(), causes.causeForReplica(before.leader()));
     }
     for (int replica : before.isr()) {
       if (!after.isr().contains(replica)) {
-        emitter.emit(EventKind.ISR_SHRANK, replica, causes.about(replica));
+        emitter.emit(EventKind.ISR_SHRANK, replica, causes.causeForReplica(replica));
       }
     }
   }
@@ -107,12 +107,12 @@ final class PartitionEvents {
       return true;
     } else if (leader == PartitionImage.NO_LEADER || leader == before.leader()) {
       return false;
-    } else if (before.isReliedOn(leader)) {
+    } else if (before.isInIsrOrElr(leader)) {
       return before.trust().mayHaveOlderFiles();
     }
     // A follower may become the leader in the same change that adds it to the ISR. Only the cause
     // distinguishes that from an unclean election.
-    return switch (causes.about(leader).type()) {
+    return switch (causes.causeForReplica(leader).type()) {
       case FOLLOWER_CAUGHT_UP, LOGS_COMPARED -> false;
       case UNRECORDED -> before.leader() == PartitionImage.NO_LEADER;
       default -> true;

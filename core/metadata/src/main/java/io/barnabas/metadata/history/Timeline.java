@@ -77,7 +77,7 @@ final class Timeline {
         earlier.supersede();
       }
     }
-    return new Timeline(longer).within(maxBytes);
+    return new Timeline(longer).trimmedTo(maxBytes);
   }
 
   private static boolean supersedes(ClusterEvent event, StoredEvent earlier) {
@@ -93,7 +93,7 @@ final class Timeline {
    * Returns this timeline without as many of its oldest superseded events as the limit requires.
    * @param maxBytes the size limit of the events that do not explain the current state
    */
-  Timeline within(int maxBytes) {
+  Timeline trimmedTo(int maxBytes) {
     if (bytes.length <= maxBytes) {
       return this;
     }

@@ -38,7 +38,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   }
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 
@@ -60,21 +60,21 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
       Errors error = first ? check(image, elections, change) : Errors.INVALID_REQUEST;
       results.add(
           error == Errors.NONE
-              ? carryOut(image, elections, change, records)
+              ? applyIsrChange(image, elections, change, records)
               : change.refused(error));
     }
     return new Decision<>(records, results);
   }
 
-  private Result carryOut(
+  private Result applyIsrChange(
       ClusterImage image, Elections elections, Change change, List<MetadataRecord> records) {
     TopicImage topic = image.topicById(change.topicId()).orElseThrow();
     PartitionChange partition =
         new PartitionChange(elections, topic, change.partition(), causes(image, change))
-            .inSync(change.isr().stream().map(Member::broker).toList())
-            .asBarrier();
+            .setIsr(change.isr().stream().map(Member::broker).toList())
+            .forceNewPartitionEpoch();
     partition.record().ifPresent(records::add);
-    PartitionImage next = partition.next();
+    PartitionImage next = partition.nextState();
     return next.leader() == brokerId
         ? new Result(change.topicId(), change.partition(), Errors.NONE, Optional.of(next))
         : change.refused(Errors.NEW_LEADER_ELECTED);
@@ -143,7 +143,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
       // leads as long as no other can.
       boolean eligible =
           partition.isr().contains(member.broker())
-              ? elections.isThere(member.broker(), directory)
+              ? elections.isUnfencedWithDirectory(member.broker(), directory)
               : elections.isOnline(member.broker(), directory);
       if (!known || !eligible || partition.needsRepair(member.broker())) {
         return Errors.INELIGIBLE_REPLICA;

@@ -32,7 +32,7 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
   }
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 
@@ -53,14 +53,14 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
           seen.computeIfAbsent(each.topicId(), id -> new HashSet<>()).add(each.partition());
       Errors error = first ? check(image, each) : Errors.INVALID_REQUEST;
       if (error == Errors.NONE) {
-        carryOut(image, elections, each).ifPresent(records::add);
+        applyAssignment(image, elections, each).ifPresent(records::add);
       }
       results.add(new Result(each, error));
     }
     return new Decision<>(records, results);
   }
 
-  private Optional<MetadataRecord> carryOut(
+  private Optional<MetadataRecord> applyAssignment(
       ClusterImage image, Elections elections, Assignment each) {
     TopicImage topic = image.topicById(each.topicId()).orElseThrow();
     Causes trigger =
@@ -69,7 +69,7 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
     PartitionChange change = new PartitionChange(elections, topic, each.partition(), trigger);
     each.directory()
         .ifPresentOrElse(
-            directory -> change.inDirectory(brokerId, directory), () -> change.corrupt(brokerId));
+            directory -> change.markIntactInDirectory(brokerId, directory), () -> change.markCorrupt(brokerId));
     return change.record();
   }
 
@@ -90,8 +90,8 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
     }
     // The cluster relies on this replica, and its files are corrupt or gone with their directory.
     // Older files must not take their place.
-    return partition.isReliedOn(brokerId)
-            && (isGone(image, partition) || partition.needsRepair(brokerId))
+    return partition.isInIsrOrElr(brokerId)
+            && (isDirectoryGone(image, partition) || partition.needsRepair(brokerId))
             && each.directory().filter(directory -> mayBeOlder(image, directory)).isPresent()
         ? Errors.KAFKA_STORAGE_ERROR
         : Errors.NONE;
@@ -102,8 +102,8 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
    * Its files may have been moved out before: a broker creates no new files for a replica in the
    * ISR or the ELR, so any files that it reports already existed.
    */
-  private boolean isGone(ClusterImage image, PartitionImage partition) {
-    return Elections.isGone(
+  private boolean isDirectoryGone(ClusterImage image, PartitionImage partition) {
+    return Elections.isDirectoryGone(
         partition.directoryOf(brokerId), image.broker(brokerId).orElseThrow().directories());
   }
 

@@ -26,7 +26,7 @@ record ChangeCauses(
     Cause general = general(completed);
     List<Cause> ofReplicas = new ArrayList<>();
     for (int replica : after.replicas()) {
-      Cause cause = hasLost(replica) ? ofLoss(replica) : trigger.about(replica);
+      Cause cause = hasLostLeadershipOrIsr(replica) ? causeOfLoss(replica) : trigger.causeForReplica(replica);
       if (cause.node() == replica && !cause.equals(general) && isAffected(replica)) {
         ofReplicas.add(cause);
       }
@@ -39,17 +39,17 @@ record ChangeCauses(
         before.leader() == PartitionImage.NO_LEADER && after.leader() != PartitionImage.NO_LEADER;
     if (completed) {
       return Cause.of(Cause.Type.REASSIGNMENT_COMPLETED);
-    } else if (isBack && trigger.general().isLoss()) {
+    } else if (isBack && trigger.general().canCostLeadershipOrIsr()) {
       return Cause.of(Cause.Type.REPLICA_RETURNED, after.leader());
     }
     return trigger.general();
   }
 
   private boolean isAffected(int replica) {
-    return hasLost(replica) || (after.isr().contains(replica) && !before.isr().contains(replica));
+    return hasLostLeadershipOrIsr(replica) || (after.isr().contains(replica) && !before.isr().contains(replica));
   }
 
-  private boolean hasLost(int replica) {
+  private boolean hasLostLeadershipOrIsr(int replica) {
     return isDeposed(replica) || (before.isr().contains(replica) && !after.isr().contains(replica));
   }
 
@@ -57,11 +57,11 @@ record ChangeCauses(
     return before.leader() == replica && after.leader() != replica;
   }
 
-  private Cause ofLoss(int replica) {
-    Cause named = trigger.about(replica);
+  private Cause causeOfLoss(int replica) {
+    Cause named = trigger.causeForReplica(replica);
     if (named.type() == Cause.Type.FOLLOWER_STUCK && !hasRoom(replica)) {
       return Cause.of(Cause.Type.DISK_FULL, replica);
-    } else if (named.isLoss() && (named.node() == replica || named.node() == Cause.NO_NODE)) {
+    } else if (named.canCostLeadershipOrIsr() && (named.node() == replica || named.node() == Cause.NO_NODE)) {
       return named;
     }
     return obstacle(replica).map(type -> Cause.of(type, replica)).orElse(named);
@@ -78,7 +78,7 @@ record ChangeCauses(
       return Optional.of(Cause.Type.UNREGISTERED);
     } else if (after.healthOf(replica) == ReplicaHealth.CORRUPT || before.needsRepair(replica)) {
       return Optional.of(Cause.Type.REPLICA_CORRUPT);
-    } else if (Elections.isGone(directory, broker.directories())) {
+    } else if (Elections.isDirectoryGone(directory, broker.directories())) {
       return Optional.of(Cause.Type.DISK_FAILED);
     } else if (broker.fenced()) {
       return Optional.of(Cause.Type.FENCED);

@@ -37,7 +37,7 @@ public record ElectCompared(List<Choice> choices) implements Command<Integer> {
   }
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 
@@ -56,12 +56,12 @@ public record ElectCompared(List<Choice> choices) implements Command<Integer> {
                 image.topicById(choice.topicId()).orElseThrow(),
                 choice.partition(),
                 causes)
-            .inSync(choice.newest().stream().map(AlterPartition.Member::broker).toList())
+            .setIsr(choice.newest().stream().map(AlterPartition.Member::broker).toList())
             .electedRecord()
             .ifPresent(records::add);
       }
     }
-    return new Decision<>(elections.inShort(records), records.size());
+    return new Decision<>(elections.compactRecords(records), records.size());
   }
 
   private static boolean isCurrent(ClusterImage image, Elections elections, Choice choice) {
@@ -76,6 +76,6 @@ public record ElectCompared(List<Choice> choices) implements Command<Integer> {
   private static boolean canLead(
       Elections elections, PartitionImage state, AlterPartition.Member member) {
     return elections.broker(member.broker()).filter(it -> it.epoch() == member.epoch()).isPresent()
-        && elections.isThere(member.broker(), state.directoryOf(member.broker()));
+        && elections.isUnfencedWithDirectory(member.broker(), state.directoryOf(member.broker()));
   }
 }

@@ -81,7 +81,7 @@ public record ElectLeaders(
         results.add(result);
       }
     }
-    return new Decision<>(elections.inShort(records), results);
+    return new Decision<>(elections.compactRecords(records), results);
   }
 
   private static List<TopicPartition> all(ClusterImage image) {
@@ -115,7 +115,7 @@ public record ElectLeaders(
           Optional.of("No such partition as " + partition));
     }
     Optional<Choice> choice = comparison.map(it -> it.newest().get(partition));
-    if (isAsWanted(before) && choice.isEmpty()) {
+    if (needsNoElection(before) && choice.isEmpty()) {
       return result(partition, Errors.ELECTION_NOT_NEEDED);
     }
     if (comparison.isPresent()
@@ -137,7 +137,7 @@ public record ElectLeaders(
         () -> new PartitionChange(elections, topic.get(), partition.partition(), trigger());
     Optional<MetadataRecord> record =
         type == ElectionType.PREFERRED
-            ? change.get().electing(PartitionChange.Election.PREFERRED).electedRecord()
+            ? change.get().setElectionType(PartitionChange.Election.PREFERRED).electedRecord()
             : electUncleanly(elections, before, choice, change);
     record.ifPresent(records::add);
     return result(partition, record.isPresent() ? Errors.NONE : notAvailable());
@@ -163,24 +163,24 @@ public record ElectLeaders(
     if (choice.isPresent()) {
       Choice newest = choice.get();
       return newest.isDamaged() || before.healthOf(newest.broker()) != ReplicaHealth.INTACT
-          ? change.get().acceptingLossOf(newest.broker(), newest.leaderEpoch()).electedRecord()
-          : change.get().continuingFrom(newest.broker(), newest.leaderEpoch()).electedRecord();
+          ? change.get().electDamagedReplica(newest.broker(), newest.leaderEpoch()).electedRecord()
+          : change.get().electWithPossibleLoss(newest.broker(), newest.leaderEpoch()).electedRecord();
     }
     return change
         .get()
-        .electing(PartitionChange.Election.UNCLEAN)
+        .setElectionType(PartitionChange.Election.UNCLEAN)
         .electedRecord()
         .or(() ->
-            lastResort(elections, before)
+            lastResortReplica(elections, before)
                 .flatMap(broker ->
-                    change.get().acceptingLossOf(broker, before.leaderEpoch()).electedRecord()));
+                    change.get().electDamagedReplica(broker, before.leaderEpoch()).electedRecord()));
   }
 
   /**
    * Returns the damaged replica to elect if no intact one is online. It prefers a corrupt replica
    * to a lost directory, then members of the ISR, then replicas that a reassignment is not adding.
    */
-  private static Optional<Integer> lastResort(Elections elections, PartitionImage before) {
+  private static Optional<Integer> lastResortReplica(Elections elections, PartitionImage before) {
     return before.replicas().stream()
         .filter(elections::isActive)
         .min(
@@ -189,7 +189,7 @@ public record ElectLeaders(
                 .thenComparing(before.addingReplicas()::contains));
   }
 
-  private boolean isAsWanted(PartitionImage partition) {
+  private boolean needsNoElection(PartitionImage partition) {
     return type == ElectionType.PREFERRED
         ? partition.leader() == partition.replicas().getFirst()
         : partition.leader() != PartitionImage.NO_LEADER;

@@ -46,10 +46,10 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
       image
           .partition(each.topicId(), each.partition())
           .filter(found -> found.partitionEpoch() == each.partitionEpoch())
-          .filter(found -> isLost(image, found, restored))
+          .filter(found -> hasNoCompleteReplicaToWaitFor(image, found, restored))
           .ifPresent(found -> elect(image, elections, each, records));
     }
-    return new Decision<>(elections.inShort(records), records.size());
+    return new Decision<>(elections.compactRecords(records), records.size());
   }
 
   private static void elect(
@@ -60,8 +60,8 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
                 image.topicById(newest.topicId()).orElseThrow(),
                 newest.partition(),
                 Causes.of(Cause.Type.RESTORE))
-            .continuingFrom(newest.broker(), newest.leaderEpoch());
-    if (change.next().leader() == newest.broker()) {
+            .electWithPossibleLoss(newest.broker(), newest.leaderEpoch());
+    if (change.nextState().leader() == newest.broker()) {
       change.record().ifPresent(records::add);
     }
   }
@@ -70,10 +70,10 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
    * Returns whether a partition has no leader, and no replica that is known to have all
    * acknowledged records can still return.
    */
-  public static boolean isLost(
+  public static boolean hasNoCompleteReplicaToWaitFor(
       ClusterImage image, PartitionImage partition, Set<Integer> restored) {
     return partition.leader() == PartitionImage.NO_LEADER
-        && awaited(image, partition, restored).isEmpty();
+        && awaitedBrokers(image, partition, restored).isEmpty();
   }
 
   /**
@@ -82,9 +82,9 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
    * marking its older files as restored. A disk that has failed, is not mounted or is the wrong one
    * is still awaited.
    */
-  public static List<Integer> awaited(
+  public static List<Integer> awaitedBrokers(
       ClusterImage image, PartitionImage partition, Set<Integer> restored) {
-    if (RestoredMetadata.isWaiting(partition)) {
+    if (RestoredMetadata.isAwaitingComparison(partition)) {
       return List.of();
     }
     return Stream.concat(partition.isr().stream(), partition.elr().stream())
@@ -115,6 +115,6 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
     BrokerImage found = image.brokers().get(broker);
     return found != null
         && !partition.needsRepair(broker)
-        && !Elections.isGone(partition.directoryOf(broker), found.directories());
+        && !Elections.isDirectoryGone(partition.directoryOf(broker), found.directories());
   }
 }

@@ -79,16 +79,16 @@ public final class Elections {
    * directory.
    */
   boolean isOnline(int broker, Uuid directory) {
-    return isActive(broker) && isThere(broker, directory);
+    return isActive(broker) && isUnfencedWithDirectory(broker, directory);
   }
 
   /**
    * Returns whether a replica could lead if no other can: its broker is unfenced and still has the
    * replica's directory, even if it is shutting down or has a hung disk.
    */
-  boolean isThere(int broker, Uuid directory) {
+  boolean isUnfencedWithDirectory(int broker, Uuid directory) {
     BrokerImage found = image.brokers().get(broker);
-    return found != null && !found.fenced() && !isGone(directory, found.directories());
+    return found != null && !found.fenced() && !isDirectoryGone(directory, found.directories());
   }
 
   /**
@@ -109,12 +109,12 @@ public final class Elections {
    * of these the ones that are not in maintenance. A condition that no replica meets is ignored. So
    * leadership never moves from one full directory to another, and never in circles.
    */
-  List<Integer> fittest(List<Integer> online, IntFunction<Uuid> directoryOf) {
-    List<Integer> withSpace = ifAny(online, broker -> hasRoom(broker, directoryOf.apply(broker)));
-    return ifAny(withSpace, broker -> !isInMaintenance(broker));
+  List<Integer> bestLeaderCandidates(List<Integer> online, IntFunction<Uuid> directoryOf) {
+    List<Integer> withSpace = filterUnlessNoneMatch(online, broker -> hasRoom(broker, directoryOf.apply(broker)));
+    return filterUnlessNoneMatch(withSpace, broker -> !isInMaintenance(broker));
   }
 
-  private static List<Integer> ifAny(List<Integer> brokers, Predicate<Integer> condition) {
+  private static List<Integer> filterUnlessNoneMatch(List<Integer> brokers, Predicate<Integer> condition) {
     List<Integer> some = brokers.stream().filter(condition).toList();
     return some.isEmpty() ? brokers : some;
   }
@@ -123,17 +123,17 @@ public final class Elections {
    * Returns whether a broker has the only usable in-sync replica of any partition, so that no other
    * broker could lead that partition.
    */
-  public boolean isNeeded(BrokerImage broker) {
+  public boolean isOnlyPossibleLeader(BrokerImage broker) {
     return image.topics().values().stream()
         .flatMap(topic -> topic.partitions().values().stream())
-        .anyMatch(partition -> isNeeded(broker, partition));
+        .anyMatch(partition -> isOnlyPossibleLeader(broker, partition));
   }
 
-  private boolean isNeeded(BrokerImage broker, PartitionImage partition) {
+  private boolean isOnlyPossibleLeader(BrokerImage broker, PartitionImage partition) {
     return partition.isr().contains(broker.id())
         && !partition.trust().mayHaveOlderFiles()
         && !partition.needsRepair(broker.id())
-        && !isGone(partition.directoryOf(broker.id()), broker.directories())
+        && !isDirectoryGone(partition.directoryOf(broker.id()), broker.directories())
         && partition.isr().stream()
             .filter(other -> other != broker.id())
             .noneMatch(other ->
@@ -144,14 +144,14 @@ public final class Elections {
    * Returns the partition changes for brokers that are no longer active: they leave the ISRs, and
    * other brokers take over their leaderships.
    */
-  public List<MetadataRecord> without(Set<Integer> brokers, Causes trigger) {
+  public List<MetadataRecord> changesWithoutBrokers(Set<Integer> brokers, Causes trigger) {
     List<MetadataRecord> records = new ArrayList<>();
     forEach((topic, number, partition) -> {
       if (brokers.contains(partition.leader()) || containsAny(partition.isr(), brokers)) {
         new PartitionChange(this, topic, number, trigger).record().ifPresent(records::add);
       }
     });
-    return inShort(records);
+    return compactRecords(records);
   }
 
   /**
@@ -190,21 +190,21 @@ public final class Elections {
     boolean isCompared = restart.crashed() && ReleaseLevels.hasReplicaHealth(image);
     List<MetadataRecord> records = new ArrayList<>();
     forEach((topic, number, partition) -> {
-      if (!partition.isReliedOn(broker)) {
+      if (!partition.isInIsrOrElr(broker)) {
         return;
       }
       PartitionChange change = new PartitionChange(this, topic, number, trigger);
       boolean mayLackRecords =
           restart.crashed()
               && restart.unflushed().map(topics -> topics.contains(topic.id())).orElse(true);
-      boolean gone = isGone(partition.directoryOf(broker), restart.directories());
+      boolean gone = isDirectoryGone(partition.directoryOf(broker), restart.directories());
       if (mayLackRecords || gone) {
-        change.doubting(broker);
+        change.markPossiblyIncomplete(broker);
       }
       // A replica whose directory is gone cannot lead anyway. Its files are checked when they
       // return.
       if (!gone && restart.isOld().test(partition.directoryOf(broker))) {
-        change.distrusting(broker);
+        change.markOlderFiles(broker);
       }
       if (isCompared && partition.replicas().size() > 1) {
         change.crashed(broker);
@@ -214,7 +214,7 @@ public final class Elections {
       }
       change.record().ifPresent(records::add);
     });
-    return inShort(records);
+    return compactRecords(records);
   }
 
   private static boolean haveAllCrashed(
@@ -228,7 +228,7 @@ public final class Elections {
    * Returns whether a replica's directory is known to be missing from its broker's directories.
    * False if either the directory or the broker's list is unknown.
    */
-  public static boolean isGone(Uuid directory, List<Uuid> directories) {
+  public static boolean isDirectoryGone(Uuid directory, List<Uuid> directories) {
     return !directory.equals(PartitionImage.UNASSIGNED)
         && !directories.isEmpty()
         && !directories.contains(directory);
@@ -239,33 +239,33 @@ public final class Elections {
    * unavailable. Leaderless partitions get a leader if possible, and partitions that the broker can
    * no longer lead get another one.
    */
-  public List<MetadataRecord> after(int broker, Causes trigger) {
+  public List<MetadataRecord> changesAfterBrokerChange(int broker, Causes trigger) {
     List<MetadataRecord> records = new ArrayList<>();
     forEach((topic, number, partition) -> {
       if (partition.leader() == PartitionImage.NO_LEADER || partition.isr().contains(broker)) {
         new PartitionChange(this, topic, number, trigger).record().ifPresent(records::add);
       }
     });
-    return inShort(records);
+    return compactRecords(records);
   }
 
   /**
    * Returns the changes that give a new leader epoch to every partition that a broker leads, and
    * elect leaders for leaderless partitions. Used when a standalone node restarts.
    */
-  public List<MetadataRecord> leadingAnew(int broker) {
+  public List<MetadataRecord> changesWithNewLeaderEpochs(int broker) {
     Causes trigger = Causes.of(Cause.Type.REPLICA_RETURNED, broker);
     List<MetadataRecord> records = new ArrayList<>();
     forEach((topic, number, partition) -> {
       if (partition.leader() == broker || partition.leader() == PartitionImage.NO_LEADER) {
         PartitionChange change = new PartitionChange(this, topic, number, trigger);
         if (partition.leader() == broker) {
-          change.leadingAnew();
+          change.forceNewLeaderEpoch();
         }
         change.record().ifPresent(records::add);
       }
     });
-    return inShort(records);
+    return compactRecords(records);
   }
 
   /**
@@ -294,12 +294,12 @@ public final class Elections {
         if (!partition.elr().isEmpty()
             && elections.rules(topic).minInsyncReplicas()
                 > earlier.rules(topic).minInsyncReplicas()) {
-          change.asBarrier();
+          change.forceNewPartitionEpoch();
         }
         change.record().ifPresent(records::add);
       }
     });
-    return elections.inShort(records);
+    return elections.compactRecords(records);
   }
 
   private static boolean isAboutElections(MetadataRecord record) {
@@ -311,13 +311,13 @@ public final class Elections {
    * Returns equivalent records that take fewer bytes. The partitions of a topic in which only the
    * leader, ISR or ELR changes, for the same causes, share one LeadersChanged record.
    */
-  List<MetadataRecord> inShort(List<MetadataRecord> records) {
+  List<MetadataRecord> compactRecords(List<MetadataRecord> records) {
     List<MetadataRecord> all = new ArrayList<>();
     record Group(Uuid topicId, Causes causes) {}
     Map<Group, List<MetadataRecord.LeaderAndIsr>> led = new LinkedHashMap<>();
     for (MetadataRecord record : records) {
       if (record instanceof MetadataRecord.PartitionChanged changed
-          && isLedOtherwiseOnly(changed)) {
+          && changesOnlyLeaderAndIsr(changed)) {
         PartitionImage after = changed.state();
         led.computeIfAbsent(new Group(changed.topicId(), changed.causes()), _ -> new ArrayList<>())
             .add(
@@ -338,7 +338,7 @@ public final class Elections {
     return all;
   }
 
-  private boolean isLedOtherwiseOnly(MetadataRecord.PartitionChanged record) {
+  private boolean changesOnlyLeaderAndIsr(MetadataRecord.PartitionChanged record) {
     PartitionImage before = image.partition(record.topicId(), record.partition()).orElseThrow();
     PartitionImage after = record.state();
     return after.replicas().equals(before.replicas())
@@ -371,17 +371,17 @@ public final class Elections {
     brokers.forEach(broker -> directories.put(broker, newDirectory(broker)));
     IntFunction<Uuid> directoryOf =
         broker -> directories.getOrDefault(broker, PartitionImage.UNASSIGNED);
-    List<Integer> isr = ifAny(active, broker -> hasRoom(broker, directoryOf.apply(broker)));
+    List<Integer> isr = filterUnlessNoneMatch(active, broker -> hasRoom(broker, directoryOf.apply(broker)));
     return Optional.of(
         new PartitionImage(
             brokers,
-            PartitionImage.unlessAllUnknown(directories.values()),
+            PartitionImage.emptyIfAllUnassigned(directories.values()),
             isr,
             List.of(),
             List.of(),
             List.of(),
             List.of(),
-            fittest(isr, directoryOf).getFirst(),
+            bestLeaderCandidates(isr, directoryOf).getFirst(),
             0,
             0,
             List.of(),

@@ -38,7 +38,7 @@ public final class IsrCausesField {
    * Returns the causes that a leader gave for removing followers in an AlterPartition request;
    * empty if the field is missing or cannot be read.
    */
-  public static List<Cause> in(PartitionData partition) {
+  public static List<Cause> readFrom(PartitionData partition) {
     return TaggedField.ISR_CAUSES
         .find(partition)
         .filter(bytes -> bytes.length <= MAX_BYTES)

@@ -77,8 +77,8 @@ public final class PartitionChange {
   private final int number;
   private final PartitionImage before;
   private final Causes trigger;
-  private final Set<Integer> doubtful = new HashSet<>();
-  private final Set<Integer> distrusted = new HashSet<>();
+  private final Set<Integer> possiblyIncomplete = new HashSet<>();
+  private final Set<Integer> withOlderFiles = new HashSet<>();
   private final Set<Integer> crashed = new HashSet<>();
   private final Map<Integer, Uuid> moved = new HashMap<>();
   private final Map<Integer, ReplicaHealth> marked = new HashMap<>();
@@ -87,7 +87,7 @@ public final class PartitionChange {
   private List<Integer> removing;
   private List<Integer> isr;
   private Election election = Election.ANY;
-  private boolean leadingAnew;
+  private boolean forceNewLeaderEpoch;
   private boolean barrier;
   private boolean completed;
   private boolean mayLoseRecords;
@@ -116,7 +116,7 @@ public final class PartitionChange {
     lastLeaderEpoch = before.leaderEpoch();
     crashed.addAll(before.trust().crashed());
     if (before.trust().mayHaveOlderFiles()) {
-      isr.forEach(this::distrusting);
+      isr.forEach(this::markOlderFiles);
     }
   }
 
@@ -124,7 +124,7 @@ public final class PartitionChange {
    * Sets the ISR to these brokers, as the leader has proposed or a comparison of the logs has
    * shown. They no longer count as crashed.
    */
-  public PartitionChange inSync(List<Integer> brokers) {
+  public PartitionChange setIsr(List<Integer> brokers) {
     isr = List.copyOf(brokers);
     brokers.forEach(crashed::remove);
     return this;
@@ -143,13 +143,13 @@ public final class PartitionChange {
   }
 
   /** Sets the type of election that this change performs. */
-  public PartitionChange electing(Election kind) {
+  public PartitionChange setElectionType(Election kind) {
     election = kind;
     return this;
   }
 
   /** Records that a broker's replica is intact in this data directory. */
-  PartitionChange inDirectory(int broker, Uuid directory) {
+  PartitionChange markIntactInDirectory(int broker, Uuid directory) {
     if (before.healthOf(broker) != ReplicaHealth.INTACT) {
       marked.put(broker, ReplicaHealth.INTACT);
     }
@@ -161,9 +161,9 @@ public final class PartitionChange {
    * Marks an intact replica as corrupt, as its broker has reported, and starts a new leader epoch.
    * Changes nothing if the replica is already not intact.
    */
-  PartitionChange corrupt(int broker) {
+  PartitionChange markCorrupt(int broker) {
     return before.healthOf(broker) == ReplicaHealth.INTACT
-        ? marking(broker, ReplicaHealth.CORRUPT).leadingAnew()
+        ? setHealth(broker, ReplicaHealth.CORRUPT).forceNewLeaderEpoch()
         : this;
   }
 
@@ -171,7 +171,7 @@ public final class PartitionChange {
    * Sets a replica's health, and clears its directory. The broker may repair or copy the replica in
    * any directory, and reports that directory afterwards.
    */
-  private PartitionChange marking(int broker, ReplicaHealth health) {
+  private PartitionChange setHealth(int broker, ReplicaHealth health) {
     marked.put(broker, health);
     moved.put(broker, PartitionImage.UNASSIGNED);
     return this;
@@ -184,8 +184,8 @@ public final class PartitionChange {
   }
 
   /** Makes this change start a new leader epoch even if the leader stays the same. */
-  PartitionChange leadingAnew() {
-    leadingAnew = true;
+  PartitionChange forceNewLeaderEpoch() {
+    forceNewLeaderEpoch = true;
     return this;
   }
 
@@ -193,7 +193,7 @@ public final class PartitionChange {
    * Makes this change raise the partition epoch even if nothing else changes, so that pending
    * proposals for the current epoch are refused.
    */
-  PartitionChange asBarrier() {
+  PartitionChange forceNewPartitionEpoch() {
     barrier = true;
     return this;
   }
@@ -202,8 +202,8 @@ public final class PartitionChange {
    * Marks a replica as possibly lacking acknowledged records. It leaves the ELR, and leaves the ISR
    * unless no other replica is in sync.
    */
-  PartitionChange doubting(int broker) {
-    doubtful.add(broker);
+  PartitionChange markPossiblyIncomplete(int broker) {
+    possiblyIncomplete.add(broker);
     return this;
   }
 
@@ -211,9 +211,9 @@ public final class PartitionChange {
    * Marks a replica as having older files than those that made it in sync. It leaves the ISR and
    * the ELR if it can, and even as the last in-sync replica it leads only by an unclean election.
    */
-  PartitionChange distrusting(int broker) {
-    distrusted.add(broker);
-    return doubting(broker);
+  PartitionChange markOlderFiles(int broker) {
+    withOlderFiles.add(broker);
+    return markPossiblyIncomplete(broker);
   }
 
   /**
@@ -222,17 +222,17 @@ public final class PartitionChange {
    * @param epoch the leader epoch of the replica's last record, which may be newer than the epoch
    * in the cluster metadata
    */
-  PartitionChange continuingFrom(int broker, int epoch) {
-    before.isr().forEach(this::doubting);
-    before.elr().forEach(this::doubting);
-    doubtful.remove(broker);
-    distrusted.remove(broker);
-    inSync(List.of(broker));
+  PartitionChange electWithPossibleLoss(int broker, int epoch) {
+    before.isr().forEach(this::markPossiblyIncomplete);
+    before.elr().forEach(this::markPossiblyIncomplete);
+    possiblyIncomplete.remove(broker);
+    withOlderFiles.remove(broker);
+    setIsr(List.of(broker));
     mayLoseRecords = true;
     int last = Math.max(before.leaderEpoch(), epoch);
     lastLeaderEpoch =
         (int) Math.min((long) last + PartitionImage.SKIPPED_EPOCHS, Integer.MAX_VALUE - 1);
-    return leadingAnew();
+    return forceNewLeaderEpoch();
   }
 
   /**
@@ -240,14 +240,14 @@ public final class PartitionChange {
    * to be copied again.
    * @param epoch the leader epoch of the replica's last record
    */
-  PartitionChange acceptingLossOf(int broker, int epoch) {
-    replicas.forEach(each -> marking(each, ReplicaHealth.SUPERSEDED));
-    return marking(broker, ReplicaHealth.LOSS_ACCEPTED).continuingFrom(broker, epoch);
+  PartitionChange electDamagedReplica(int broker, int epoch) {
+    replicas.forEach(each -> setHealth(each, ReplicaHealth.SUPERSEDED));
+    return setHealth(broker, ReplicaHealth.LOSS_ACCEPTED).electWithPossibleLoss(broker, epoch);
   }
 
   /** Returns the change as a metadata record; empty if nothing changes. */
   public Optional<MetadataRecord> record() {
-    PartitionImage next = next();
+    PartitionImage next = nextState();
     return next.equals(before) ? Optional.empty() : Optional.of(record(next));
   }
 
@@ -256,7 +256,7 @@ public final class PartitionChange {
    * epoch; otherwise empty.
    */
   Optional<MetadataRecord> electedRecord() {
-    PartitionImage next = next();
+    PartitionImage next = nextState();
     return next.leaderEpoch() == before.leaderEpoch() || next.leader() == PartitionImage.NO_LEADER
         ? Optional.empty()
         : Optional.of(record(next));
@@ -268,20 +268,20 @@ public final class PartitionChange {
   }
 
   /** Computes the partition's next state, which equals the previous state if nothing changes. */
-  PartitionImage next() {
+  PartitionImage nextState() {
     completeReassignment();
-    Result result = elect(known());
+    Result result = elect(remainingIsr());
     for (int broker : replicas) {
       // The operator had accepted this replica's loss, but another unclean election has replaced it
       // since.
       if (healthOf(broker) == ReplicaHealth.LOSS_ACCEPTED && !result.isr().contains(broker)) {
-        marking(broker, ReplicaHealth.CORRUPT);
+        setHealth(broker, ReplicaHealth.CORRUPT);
       }
     }
     boolean newEpoch =
         result.leader() != before.leader()
             || !replicas.containsAll(before.replicas())
-            || (leadingAnew && result.leader() != PartitionImage.NO_LEADER);
+            || (forceNewLeaderEpoch && result.leader() != PartitionImage.NO_LEADER);
     int leaderEpoch = newEpoch ? lastLeaderEpoch + 1 : before.leaderEpoch();
     PartitionImage same = image(result, leaderEpoch, before.partitionEpoch());
     return same.equals(before) && !barrier
@@ -293,9 +293,9 @@ public final class PartitionChange {
    * Returns the ISR members that are still assigned, without those that may lack acknowledged
    * records, unless all of them may. Falls back to the previous ISR if none is assigned.
    */
-  private List<Integer> known() {
-    List<Integer> assigned = those(isr, replicas::contains);
-    List<Integer> sound = those(assigned, broker -> !isDoubtful(broker));
+  private List<Integer> remainingIsr() {
+    List<Integer> assigned = filterBrokers(isr, replicas::contains);
+    List<Integer> sound = filterBrokers(assigned, broker -> !mayLackRecords(broker));
     if (!sound.isEmpty()) {
       return sound;
     }
@@ -305,18 +305,18 @@ public final class PartitionChange {
   private record Result(int leader, List<Integer> isr, List<Integer> elr) {}
 
   private Result elect(List<Integer> known) {
-    List<Integer> online = those(known, this::canLead);
+    List<Integer> online = filterBrokers(known, this::canLead);
     if (!online.isEmpty()) {
-      return new Result(leaderAmong(online), online, eligible(online));
+      return new Result(leaderAmong(online), online, elrFor(online));
     }
-    List<Integer> leaving = those(known, this::canLeadStill);
+    List<Integer> leaving = filterBrokers(known, this::canLeadAsLastResort);
     if (!leaving.isEmpty()) {
-      return new Result(leaderAmong(leaving), leaving, eligible(leaving));
+      return new Result(leaderAmong(leaving), leaving, elrFor(leaving));
     }
-    List<Integer> eligible = eligible(known);
+    List<Integer> eligible = elrFor(known);
     Optional<Integer> other = firstReplica(broker -> eligible.contains(broker) && canLead(broker));
     if (other.isEmpty()) {
-      other = firstReplica(broker -> eligible.contains(broker) && canLeadStill(broker));
+      other = firstReplica(broker -> eligible.contains(broker) && canLeadAsLastResort(broker));
     }
     if (other.isEmpty() && mayBeUnclean()) {
       other =
@@ -326,7 +326,7 @@ public final class PartitionChange {
       mayLoseRecords |= other.isPresent();
     }
     return other
-        .map(leader -> new Result(leader, List.of(leader), eligible(List.of(leader))))
+        .map(leader -> new Result(leader, List.of(leader), elrFor(List.of(leader))))
         .orElseGet(() -> withoutLeader(known, eligible));
   }
 
@@ -337,13 +337,13 @@ public final class PartitionChange {
    * elect one of them.
    */
   private Result withoutLeader(List<Integer> known, List<Integer> eligible) {
-    return known.stream().allMatch(this::isDoubtful) && !eligible.isEmpty()
-        ? new Result(PartitionImage.NO_LEADER, eligible, eligible(eligible))
+    return known.stream().allMatch(this::mayLackRecords) && !eligible.isEmpty()
+        ? new Result(PartitionImage.NO_LEADER, eligible, elrFor(eligible))
         : new Result(PartitionImage.NO_LEADER, known, eligible);
   }
 
   private int leaderAmong(List<Integer> online) {
-    List<Integer> candidates = elections.fittest(online, this::directoryOf);
+    List<Integer> candidates = elections.bestLeaderCandidates(online, this::directoryOf);
     int preferred = replicas.getFirst();
     if (election == Election.PREFERRED && candidates.contains(preferred)) {
       return preferred;
@@ -353,20 +353,20 @@ public final class PartitionChange {
         : firstReplica(candidates::contains).orElseThrow();
   }
 
-  private boolean isDoubtful(int broker) {
-    return doubtful.contains(broker) || healthOf(broker).needsRepair();
+  private boolean mayLackRecords(int broker) {
+    return possiblyIncomplete.contains(broker) || healthOf(broker).needsRepair();
   }
 
   private boolean isTrusted(int broker) {
-    return !isDoubtful(broker) && !(crashed.contains(broker) && replicas.size() > 1);
+    return !mayLackRecords(broker) && !(crashed.contains(broker) && replicas.size() > 1);
   }
 
   private boolean canLead(int broker) {
     return isTrusted(broker) && isOnline(broker);
   }
 
-  private boolean canLeadStill(int broker) {
-    return isTrusted(broker) && elections.isThere(broker, directoryOf(broker));
+  private boolean canLeadAsLastResort(int broker) {
+    return isTrusted(broker) && elections.isUnfencedWithDirectory(broker, directoryOf(broker));
   }
 
   private boolean isOnline(int broker) {
@@ -384,39 +384,39 @@ public final class PartitionChange {
   private boolean mayBeUnclean() {
     return election == Election.UNCLEAN
         || (elections.rules(topic).unclean()
-            && !RestoredMetadata.isWaiting(before)
+            && !RestoredMetadata.isAwaitingComparison(before)
             && !awaitsComparison());
   }
 
   private boolean awaitsComparison() {
-    return crashed.stream().anyMatch(broker -> !isDoubtful(broker) && isOnline(broker));
+    return crashed.stream().anyMatch(broker -> !mayLackRecords(broker) && isOnline(broker));
   }
 
   /**
    * Returns the ELR that goes with the given ISR: the other replicas that still have all
    * acknowledged records. It is empty if the ISR is large enough to acknowledge new records.
    */
-  private List<Integer> eligible(List<Integer> inSync) {
+  private List<Integer> elrFor(List<Integer> inSync) {
     int minimum = elections.rules(topic).minInsyncReplicas();
-    if (inSync.size() >= PartitionImage.enoughInSync(minimum, replicas, adding)) {
+    if (inSync.size() >= PartitionImage.effectiveMinIsr(minimum, replicas, adding)) {
       return List.of();
     }
-    return those(
+    return filterBrokers(
         replicas,
-        broker -> before.isReliedOn(broker) && !inSync.contains(broker) && !isDoubtful(broker));
+        broker -> before.isInIsrOrElr(broker) && !inSync.contains(broker) && !mayLackRecords(broker));
   }
 
   private void completeReassignment() {
     if (adding.isEmpty() && removing.isEmpty()) {
       return;
     }
-    List<Integer> target = those(replicas, broker -> !removing.contains(broker));
-    List<Integer> inSync = those(isr, broker -> target.contains(broker) && !isDoubtful(broker));
+    List<Integer> target = filterBrokers(replicas, broker -> !removing.contains(broker));
+    List<Integer> inSync = filterBrokers(isr, broker -> target.contains(broker) && !mayLackRecords(broker));
     // With fewer replicas than before, a replica that is down would leave too few in the ISR.
     boolean fewer = target.size() < replicas.size() - adding.size();
-    List<Integer> awaited = fewer ? target : those(target, adding::contains);
+    List<Integer> awaited = fewer ? target : filterBrokers(target, adding::contains);
     int enough =
-        PartitionImage.enoughInSync(elections.rules(topic).minInsyncReplicas(), target, List.of());
+        PartitionImage.effectiveMinIsr(elections.rules(topic).minInsyncReplicas(), target, List.of());
     if (inSync.size() >= enough && inSync.containsAll(awaited)) {
       replicas = target;
       isr = inSync;
@@ -458,16 +458,16 @@ public final class PartitionChange {
   private IsrTrust trust(Result result, int leaderEpoch) {
     boolean hasLeader = result.leader() != PartitionImage.NO_LEADER;
     IsrTrust.Comparison comparison = IsrTrust.Comparison.NONE;
-    if (!hasLeader && distrusted.containsAll(result.isr())) {
+    if (!hasLeader && withOlderFiles.containsAll(result.isr())) {
       comparison =
-          RestoredMetadata.isWaiting(before) && replicas.size() > 1
+          RestoredMetadata.isAwaitingComparison(before) && replicas.size() > 1
               ? IsrTrust.Comparison.ALL_REPLICAS
               : IsrTrust.Comparison.OLDER_FILES;
     }
     List<Integer> notCaughtUp =
         crashed.isEmpty()
             ? List.of()
-            : those(
+            : filterBrokers(
                 replicas,
                 broker ->
                     crashed.contains(broker)
@@ -491,7 +491,7 @@ public final class PartitionChange {
               : elections.newDirectory(broker);
       directories.add(moved.getOrDefault(broker, known));
     }
-    return PartitionImage.unlessAllUnknown(directories);
+    return PartitionImage.emptyIfAllUnassigned(directories);
   }
 
   private Optional<Integer> firstReplica(IntPredicate condition) {
@@ -503,7 +503,7 @@ public final class PartitionChange {
     return Optional.empty();
   }
 
-  private static List<Integer> those(List<Integer> brokers, IntPredicate condition) {
+  private static List<Integer> filterBrokers(List<Integer> brokers, IntPredicate condition) {
     List<Integer> found = new ArrayList<>(brokers.size());
     for (int broker : brokers) {
       if (condition.test(broker)) {

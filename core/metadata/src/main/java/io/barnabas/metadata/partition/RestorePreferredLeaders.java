@@ -45,7 +45,7 @@ public record RestorePreferredLeaders(List<Candidate> candidates) implements Com
   }
 
   @Override
-  public boolean isMembers() {
+  public boolean isFromClusterNode() {
     return true;
   }
 
@@ -63,14 +63,14 @@ public record RestorePreferredLeaders(List<Candidate> candidates) implements Com
               elect(elections, topic, each.partition(), Cause.of(Cause.Type.PREFERRED_AUTOMATIC)))
           .ifPresent(records::add);
     }
-    return new Decision<>(elections.inShort(records), records.size());
+    return new Decision<>(elections.compactRecords(records), records.size());
   }
 
   /**
    * Returns the records that elect a broker for every partition of which it is the preferred
    * replica and able to lead.
    */
-  public static List<MetadataRecord> on(ClusterImage image, int broker, Cause cause) {
+  public static List<MetadataRecord> recordsForBroker(ClusterImage image, int broker, Cause cause) {
     Elections elections = new Elections(image);
     List<MetadataRecord> records = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {
@@ -82,13 +82,13 @@ public record RestorePreferredLeaders(List<Candidate> candidates) implements Com
             }
           });
     }
-    return elections.inShort(records);
+    return elections.compactRecords(records);
   }
 
   private static Optional<MetadataRecord> elect(
       Elections elections, TopicImage topic, int number, Cause cause) {
     return new PartitionChange(elections, topic, number, Causes.of(cause))
-        .electing(PartitionChange.Election.PREFERRED)
+        .setElectionType(PartitionChange.Election.PREFERRED)
         .electedRecord();
   }
 

@@ -30,7 +30,7 @@ public final class RestoredMetadata {
           .partitions()
           .forEach((number, state) -> {
             if (state.replicas().size() > 1) {
-              waiting.add(waiting(number, state));
+              waiting.add(changeToAwaitComparison(number, state));
             }
           });
       if (!waiting.isEmpty()) {
@@ -45,7 +45,7 @@ public final class RestoredMetadata {
    * Returns the change that makes a partition leaderless until the logs of all its replicas have
    * been compared.
    */
-  public static MetadataRecord.LeaderAndIsr waiting(int partition, PartitionImage state) {
+  public static MetadataRecord.LeaderAndIsr changeToAwaitComparison(int partition, PartitionImage state) {
     return new MetadataRecord.LeaderAndIsr(
         partition,
         PartitionImage.NO_LEADER,
@@ -60,7 +60,7 @@ public final class RestoredMetadata {
    * Returns whether a partition is waiting for the logs of all its replicas to be compared after a
    * restore.
    */
-  public static boolean isWaiting(PartitionImage partition) {
+  public static boolean isAwaitingComparison(PartitionImage partition) {
     return partition.trust().comparison() == IsrTrust.Comparison.ALL_REPLICAS;
   }
 }

@@ -18,7 +18,7 @@ public final class UncleanElections {
    * or was in neither the ISR nor the ELR.
    * @param before the image on which the records were decided
    */
-  public static int among(List<MetadataRecord> records, ClusterImage before) {
+  public static int countIn(List<MetadataRecord> records, ClusterImage before) {
     long unclean = 0;
     for (MetadataRecord record : records) {
       unclean +=
@@ -50,7 +50,7 @@ public final class UncleanElections {
           Optional<PartitionImage> known = before.partition(topic, each.partition());
           return known.isPresent()
               && known.get().leader() != each.leader()
-              && !known.get().isReliedOn(each.leader());
+              && !known.get().isInIsrOrElr(each.leader());
         })
         .count();
   }

@@ -69,10 +69,10 @@ public record BrokerSettings(
     List<String> sentences = new ArrayList<>();
     if (!known.isEmpty()) {
       sentences.add(
-          "Cannot update these configs dynamically: %s%s.".formatted(first(known), others(known))
+          "Cannot update these configs dynamically: %s%s.".formatted(firstFewNames(known), remainingCountText(known))
               + " Set them in the brokers' files, and restart the brokers.");
     }
-    first(known).stream()
+    firstFewNames(known).stream()
         .map(BrokerSettings::inMillis)
         .distinct()
         .filter(changeable.names()::contains)
@@ -83,18 +83,18 @@ public record BrokerSettings(
     }
     Set<String> unknown = new TreeSet<>(names);
     unknown.removeAll(known);
-    first(unknown).forEach(name -> sentences.add(SimilarName.noSetting(name, all)));
+    firstFewNames(unknown).forEach(name -> sentences.add(SimilarName.unknownSettingMessage(name, all)));
     if (unknown.size() > MAX_NAMED) {
       sentences.add("Nor are there %s others.".formatted(unknown.size() - MAX_NAMED));
     }
     return String.join(" ", sentences);
   }
 
-  private static List<String> first(Set<String> names) {
+  private static List<String> firstFewNames(Set<String> names) {
     return names.stream().limit(MAX_NAMED).toList();
   }
 
-  private static String others(Set<String> names) {
+  private static String remainingCountText(Set<String> names) {
     return names.size() > MAX_NAMED ? " and %s others".formatted(names.size() - MAX_NAMED) : "";
   }
 }

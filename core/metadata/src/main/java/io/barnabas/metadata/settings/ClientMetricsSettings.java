@@ -28,8 +28,8 @@ public final class ClientMetricsSettings {
   private static final String INTERVAL = "interval.ms";
   private static final String MATCH = "match";
   private static final String METRICS = "metrics";
-  private static final int LEAST_INTERVAL_MS = 100;
-  private static final int MOST_INTERVAL_MS = 3_600_000;
+  private static final int MIN_INTERVAL_MS = 100;
+  private static final int MAX_INTERVAL_MS = 3_600_000;
 
   private static final Set<String> MATCHED =
       Set.of(
@@ -74,7 +74,7 @@ public final class ClientMetricsSettings {
   /**
    * Returns a client metrics setting's value in the canonical form in which it is stored and shown.
    */
-  public static String plain(String name, String value) {
+  public static String canonicalValue(String name, String value) {
     return CanonicalValue.of(DEFINITIONS, name, value);
   }
 
@@ -121,10 +121,10 @@ public final class ClientMetricsSettings {
       throw new InvalidConfigurationException(e.getMessage(), e);
     }
     if (values.get(INTERVAL) instanceof Integer ms
-        && (ms < LEAST_INTERVAL_MS || ms > MOST_INTERVAL_MS)) {
+        && (ms < MIN_INTERVAL_MS || ms > MAX_INTERVAL_MS)) {
       throw new InvalidRequestException(
           "Invalid value %s for %s, interval must be between %s and %s (1 hour)"
-              .formatted(ms, INTERVAL, LEAST_INTERVAL_MS, MOST_INTERVAL_MS));
+              .formatted(ms, INTERVAL, MIN_INTERVAL_MS, MAX_INTERVAL_MS));
     }
     if (values.get(MATCH) instanceof List<?> patterns) {
       patterns.forEach(pattern -> checkPattern(String.valueOf(pattern)));

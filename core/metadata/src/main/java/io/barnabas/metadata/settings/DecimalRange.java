@@ -16,13 +16,13 @@ public final class DecimalRange implements Validator {
   }
 
   /** Returns a validator that accepts the numbers between two bounds, both inclusive. */
-  public static DecimalRange between(Number least, Number most) {
-    return new DecimalRange(Range.between(least, most));
+  public static DecimalRange between(Number min, Number max) {
+    return new DecimalRange(Range.between(min, max));
   }
 
   /** Returns a validator that accepts any number greater than or equal to the bound. */
-  public static DecimalRange atLeast(Number least) {
-    return new DecimalRange(Range.atLeast(least));
+  public static DecimalRange atLeast(Number min) {
+    return new DecimalRange(Range.atLeast(min));
   }
 
   @Override

@@ -47,7 +47,7 @@ public final class GroupSettings {
   private static final String ASSIGNOR = "streams.assignor.name";
   private static final List<String> ASSIGNORS = List.of("sticky");
 
-  private static final ConfigDef DEFINITIONS = all();
+  private static final ConfigDef DEFINITIONS = defineAll();
 
   private GroupSettings() {}
 
@@ -60,7 +60,7 @@ public final class GroupSettings {
   }
 
   /** Returns a group setting's value in the canonical form in which it is stored and shown. */
-  public static String plain(String name, String value) {
+  public static String canonicalValue(String name, String value) {
     return CanonicalValue.of(DEFINITIONS, name, value);
   }
 
@@ -122,16 +122,16 @@ public final class GroupSettings {
 
   private static void checkRange(String name, long value, GroupBounds bounds) {
     Range range = rangeOf(name, bounds);
-    if (value >= range.least() && value <= range.most()) {
+    if (value >= range.min() && value <= range.max()) {
       return;
     }
     String expected;
-    if (range.most() == Long.MAX_VALUE) {
-      expected = "greater than or equal to %s".formatted(range.least());
-    } else if (range.least() == 0 && isCount(name)) {
-      expected = "less than or equal to %s".formatted(range.most());
+    if (range.max() == Long.MAX_VALUE) {
+      expected = "greater than or equal to %s".formatted(range.min());
+    } else if (range.min() == 0 && isCount(name)) {
+      expected = "less than or equal to %s".formatted(range.max());
     } else {
-      expected = "in the range %s to %s inclusive.".formatted(range.least(), range.most());
+      expected = "in the range %s to %s inclusive.".formatted(range.min(), range.max());
     }
     throw new InvalidConfigurationException("%s must be %s".formatted(name, expected));
   }
@@ -154,7 +154,7 @@ public final class GroupSettings {
   }
 
   /** A range of allowed values, with both bounds inclusive. */
-  private record Range(long least, long most) {
+  private record Range(long min, long max) {
     Range(GroupBounds.Bounded bounds) {
       this(bounds.min(), bounds.max());
     }
@@ -209,17 +209,17 @@ public final class GroupSettings {
     };
   }
 
-  private static ConfigDef all() {
+  private static ConfigDef defineAll() {
     ConfigDef definitions = new ConfigDef();
-    timing(definitions, "consumer");
-    timing(definitions, "share");
-    timing(definitions, "streams");
+    defineTimingSettings(definitions, "consumer");
+    defineTimingSettings(definitions, "share");
+    defineTimingSettings(definitions, "streams");
     ShareGroupSettings.define(definitions);
-    streams(definitions);
+    defineStreamsSettings(definitions);
     return definitions;
   }
 
-  private static void timing(ConfigDef d, String kind) {
+  private static void defineTimingSettings(ConfigDef d, String kind) {
     // Defined in the order in which Kafka checks them.
     d.define(
         kind + ".heartbeat.interval.ms",
@@ -252,7 +252,7 @@ public final class GroupSettings {
         "Whether assignments are computed apart from the group's other work." + NO_EFFECT);
   }
 
-  private static void streams(ConfigDef d) {
+  private static void defineStreamsSettings(ConfigDef d) {
     d.define(
         "streams.num.standby.replicas",
         INT,

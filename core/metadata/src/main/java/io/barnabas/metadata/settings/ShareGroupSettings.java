@@ -120,12 +120,12 @@ public final class ShareGroupSettings {
    * letters.
    */
   static void define(ConfigDef d) {
-    delivery(d);
-    schedule(d);
-    deadLetters(d);
+    defineDeliverySettings(d);
+    defineScheduleSettings(d);
+    defineDeadLetterSettings(d);
   }
 
-  private static void delivery(ConfigDef d) {
+  private static void defineDeliverySettings(ConfigDef d) {
     d.define(
         LOCK_MS,
         INT,
@@ -190,7 +190,7 @@ public final class ShareGroupSettings {
             + " 'by_duration:<PnDTnHnMn.nS>'.");
   }
 
-  private static void deadLetters(ConfigDef d) {
+  private static void defineDeadLetterSettings(ConfigDef d) {
     d.define(
         DEAD_LETTER_TOPIC,
         STRING,
@@ -207,7 +207,7 @@ public final class ShareGroupSettings {
         "Whether a dead letter has the record's key and value, besides its headers.");
   }
 
-  private static void schedule(ConfigDef d) {
+  private static void defineScheduleSettings(ConfigDef d) {
     d.define(
         BACKOFF_MODE,
         STRING,

@@ -24,15 +24,15 @@ public final class SimilarName {
     return known.stream()
         // Each extra letter is one edit. So even a very long name is compared with few others.
         .filter(each -> Math.abs(name.length() - each.length()) <= maxEdits)
-        .filter(each -> edits(name, each) <= maxEdits)
-        .min(Comparator.comparingInt((String each) -> edits(name, each)).thenComparing(e -> e));
+        .filter(each -> editDistance(name, each) <= maxEdits)
+        .min(Comparator.comparingInt((String each) -> editDistance(name, each)).thenComparing(e -> e));
   }
 
   /**
    * Returns an error message that says that no setting has this name, and suggests a similar name
    * if there is one.
    */
-  public static String noSetting(String name, Collection<String> known) {
+  public static String unknownSettingMessage(String name, Collection<String> known) {
     return "There is no setting named %s%s."
         .formatted(name, of(name, known).map(near -> " (" + near + "?)").orElse(""));
   }
@@ -41,7 +41,7 @@ public final class SimilarName {
    * Returns the Levenshtein distance: how many characters must be inserted, removed or replaced to
    * turn one text into the other.
    */
-  private static int edits(String from, String to) {
+  private static int editDistance(String from, String to) {
     int[] row = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {
       row[j] = j;

@@ -43,7 +43,7 @@ public final class TieredTopicSettings {
   }
 
   /** Returns whether a topic setting with this name concerns tiered storage. */
-  public static boolean includes(String name) {
+  public static boolean isTieringSetting(String name) {
     return name.startsWith("remote.") || name.startsWith("local.retention.");
   }
 
@@ -104,7 +104,7 @@ public final class TieredTopicSettings {
     ClusterImage after = disabled.isEmpty() ? image : image.apply(decided);
     for (Uuid id : disabled) {
       TopicImage topic = after.topicById(id).orElseThrow();
-      records.addAll(topic.raisingEpochs(Cause.Type.TIERING_DISABLED, (_, epoch) -> epoch + 1));
+      records.addAll(topic.recordsToRaiseLeaderEpochs(Cause.Type.TIERING_DISABLED, (_, epoch) -> epoch + 1));
     }
     return records;
   }
@@ -117,7 +117,7 @@ public final class TieredTopicSettings {
     if (Features.release(image) < ReleaseLevels.TIERED_STORAGE) {
       for (String name : own.keySet()) {
         require(
-            !includes(name)
+            !isTieringSetting(name)
                 || TopicSettings.valueOf(name, own, Map.of())
                     .equals(TopicSettings.valueOf(name, Map.of(), Map.of())),
             "The setting %s needs level %s of %s.",

@@ -42,7 +42,7 @@ public final class TopicSettings {
 
   private static final String RETENTION_BYTES = "retention.bytes";
   private static final String FLUSH_MESSAGES = "flush.messages";
-  private static final ConfigDef DEFINITIONS = all();
+  private static final ConfigDef DEFINITIONS = defineAll();
 
   private TopicSettings() {}
 
@@ -61,7 +61,7 @@ public final class TopicSettings {
   }
 
   /** Returns a topic setting's value in the canonical form in which it is stored and shown. */
-  public static String plain(String name, String value) {
+  public static String canonicalValue(String name, String value) {
     String plain = CanonicalValue.of(DEFINITIONS, name, value);
     // Kafka reads any negative size as no limit. Earlier releases know only -1.
     return name.equals(RETENTION_BYTES) && plain.matches("-[0-9]+") ? "-1" : plain;
@@ -79,7 +79,7 @@ public final class TopicSettings {
     for (String name : new TreeMap<>(own).keySet()) {
       if (!DEFINITIONS.configKeys().containsKey(name)) {
         throw new InvalidConfigurationException(
-            "Unknown topic config name: " + name + meant(name).map(" (%s?)"::formatted).orElse(""));
+            "Unknown topic config name: " + name + suggestedName(name).map(" (%s?)"::formatted).orElse(""));
       }
     }
     try {
@@ -109,7 +109,7 @@ public final class TopicSettings {
    * Returns the topic setting that an unknown name probably means: it may be a typo, the broker's
    * name for the setting, or a name with another unit or none.
    */
-  private static Optional<String> meant(String unknown) {
+  private static Optional<String> suggestedName(String unknown) {
     String name = BrokerSettings.inMillis(unknown.replaceFirst("^log\\.", ""));
     return DEFINITIONS.names().contains(name + ".ms")
         ? Optional.of(name + ".ms")
@@ -141,16 +141,16 @@ public final class TopicSettings {
           "Invalid value %s for configuration flush.messages: Value must be 1 in an internal topic"
               .formatted(flushed));
     }
-    if (topic.equals(TransactionTopic.NAME) && !TransactionTopic.isFit(own)) {
+    if (topic.equals(TransactionTopic.NAME) && !TransactionTopic.hasSafeSettings(own)) {
       throw new InvalidConfigurationException(
           "Topic %s must have the setting cleanup.policy=compact".formatted(topic));
     }
-    if (topic.equals(RemoteSegmentsTopic.NAME) && !RemoteSegmentsTopic.isFit(own)) {
+    if (topic.equals(RemoteSegmentsTopic.NAME) && !RemoteSegmentsTopic.hasSafeSettings(own)) {
       throw new InvalidConfigurationException(
           "Topic %s needs cleanup.policy=compact and unclean.leader.election.enable=false"
               .formatted(topic));
     }
-    if (topic.equals(ShareStateTopic.NAME) && !ShareStateTopic.isFit(own)) {
+    if (topic.equals(ShareStateTopic.NAME) && !ShareStateTopic.hasSafeSettings(own)) {
       throw new InvalidConfigurationException(
           "Topic %s must have cleanup.policy=delete and retention.ms=-1, and no retention.bytes"
               .formatted(topic));
@@ -198,7 +198,7 @@ public final class TopicSettings {
     String value = own.get(key.name);
     if (value != null) {
       // An earlier release stored values as they were typed.
-      return new TopicSetting(key.name, plain(key.name, value), TopicSetting.Source.TOPIC);
+      return new TopicSetting(key.name, canonicalValue(key.name, value), TopicSetting.Source.TOPIC);
     }
     String otherwise = defaultOf(key);
     String given = inherited.getOrDefault(key.name, otherwise);
@@ -234,14 +234,14 @@ public final class TopicSettings {
     return text;
   }
 
-  private static ConfigDef all() {
+  private static ConfigDef defineAll() {
     ConfigDef definitions = new ConfigDef();
-    durability(definitions);
-    retention(definitions);
-    compaction(definitions);
-    records(definitions);
-    segments(definitions);
-    throttles(definitions);
+    defineDurabilitySettings(definitions);
+    defineRetentionSettings(definitions);
+    defineCompactionSettings(definitions);
+    defineRecordSettings(definitions);
+    defineSegmentSettings(definitions);
+    defineThrottleSettings(definitions);
     StorageTuning.define(definitions);
     TieredTopicSettings.define(definitions);
     ShareGroupSettings.defineForTopics(definitions);
@@ -250,7 +250,7 @@ public final class TopicSettings {
     return definitions;
   }
 
-  private static void durability(ConfigDef d) {
+  private static void defineDurabilitySettings(ConfigDef d) {
     d.define(
         "min.insync.replicas",
         INT,
@@ -285,7 +285,7 @@ public final class TopicSettings {
             + " partition becomes available, and acknowledged records may be lost.");
   }
 
-  private static void retention(ConfigDef d) {
+  private static void defineRetentionSettings(ConfigDef d) {
     d.define(
         "retention.ms",
         LONG,
@@ -309,7 +309,7 @@ public final class TopicSettings {
         "How long files stay on disk after they were deleted.");
   }
 
-  private static void compaction(ConfigDef d) {
+  private static void defineCompactionSettings(ConfigDef d) {
     d.define(
         "cleanup.policy",
         LIST,
@@ -348,7 +348,7 @@ public final class TopicSettings {
         "How old a record may get before its partition must be compacted.");
   }
 
-  private static void records(ConfigDef d) {
+  private static void defineRecordSettings(ConfigDef d) {
     d.define(
         "max.message.bytes",
         INT,
@@ -393,7 +393,7 @@ public final class TopicSettings {
         "How far a producer's timestamp may lie in the future.");
   }
 
-  private static void segments(ConfigDef d) {
+  private static void defineSegmentSettings(ConfigDef d) {
     d.define(
         "segment.bytes",
         INT,
@@ -432,7 +432,7 @@ public final class TopicSettings {
         "The distance between two entries of an offset index.");
   }
 
-  private static void throttles(ConfigDef d) {
+  private static void defineThrottleSettings(ConfigDef d) {
     d.define(
         "leader.replication.throttled.replicas",
         LIST,

@@ -82,7 +82,7 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
       try {
         checkMentions(count);
         checkUnused(image, topic);
-        quota.take(topic.partitions().size());
+        quota.charge(topic.partitions().size());
         records.add(new MetadataRecord.TopicDeleted(topic.id()));
         if (Features.release(image) >= ReleaseLevels.DELETED_TOPICS) {
           records.add(new MetadataRecord.DeletedTopicRemembered(topic.id()));

@@ -40,7 +40,7 @@ public final class ManualAssignment {
             "The manual partition assignment includes broker %s, but no such broker is registered."
                 .formatted(broker));
       }
-      if (!known.hasOpenDirectory() && !present.contains(broker)) {
+      if (!known.hasUncordonedDirectory() && !present.contains(broker)) {
         throw new InvalidReplicaAssignmentException(
             ("The manual partition assignment includes broker %s, but all its log directories are"
                     + " cordoned.")
@@ -64,7 +64,7 @@ public final class ManualAssignment {
    * Returns the records that pin a range of a topic's partitions, so that the balancer does not
    * move them; none if the cluster has no balancer.
    */
-  static List<MetadataRecord> pins(ClusterImage image, Uuid topicId, int first, int count) {
+  static List<MetadataRecord> pinRecords(ClusterImage image, Uuid topicId, int first, int count) {
     return IntStream.range(first, first + count)
         .filter(_ -> ReleaseLevels.hasBalancer(image))
         .mapToObj(

@@ -121,7 +121,7 @@ final class PartitionCreation {
     }
     List<List<Integer>> placed =
         growth.assignments().orElseGet(() -> place(topic, existing, additional));
-    command.quota().take(additional);
+    command.quota().charge(additional);
     partitionsAdded += additional;
     for (int i = 0; i < additional; i++) {
       int number = existing + i;
@@ -130,7 +130,7 @@ final class PartitionCreation {
               topic.id(), number, ManualAssignment.newPartition(elections, number, placed.get(i))));
     }
     if (growth.assignments().isPresent()) {
-      records.addAll(ManualAssignment.pins(image, topic.id(), existing, additional));
+      records.addAll(ManualAssignment.pinRecords(image, topic.id(), existing, additional));
     }
   }
 
@@ -151,7 +151,7 @@ final class PartitionCreation {
    */
   private List<List<Integer>> place(TopicImage topic, int existing, int additional) {
     PartitionImage last = topic.partitions().get(existing - 1);
-    int firstPlace = last == null ? existing : placer.placeOf(last.replicas().getFirst()) + 1;
+    int firstPlace = last == null ? existing : placer.ringIndexOf(last.replicas().getFirst()) + 1;
     return placer.place(firstPlace, existing, additional, replicationFactor(topic));
   }
 

@@ -13,7 +13,7 @@ public interface PartitionQuota {
         public void begin() {}
 
         @Override
-        public void take(int partitions) {}
+        public void charge(int partitions) {}
       };
 
   /**
@@ -27,5 +27,5 @@ public interface PartitionQuota {
    * @throws ThrottlingQuotaExceededException if the client must wait, in which case nothing is
    * charged
    */
-  void take(int partitions);
+  void charge(int partitions);
 }

@@ -37,7 +37,7 @@ public record PresetTopic(String name, Uuid id, List<Integer> leaderEpochs) {
       throw new TopicExistsException("The id of topic '%s' is in use.".formatted(name));
     }
     Map<String, Optional<String>> configs = new HashMap<>();
-    RemoteSegmentsTopic.visible(settings)
+    RemoteSegmentsTopic.withoutHiddenSettings(settings)
         .forEach((setting, value) -> configs.put(setting, Optional.of(value)));
     var topic =
         new CreateTopics.NewTopic(name, leaderEpochs.size(), replicationFactor, List.of(), configs);
@@ -72,7 +72,7 @@ public record PresetTopic(String name, Uuid id, List<Integer> leaderEpochs) {
   private MetadataRecord withEpoch(MetadataRecord record) {
     return record instanceof MetadataRecord.PartitionAdded(_, int number, PartitionImage state)
         ? new MetadataRecord.PartitionAdded(
-            id, number, state.led(state.inEpoch(number, leaderEpochs.get(number))))
+            id, number, state.withLeaderAndIsr(state.changeToLeaderEpoch(number, leaderEpochs.get(number))))
         : record;
   }
 }

@@ -25,12 +25,12 @@ public record Reassignment(List<Integer> replicas, List<Integer> adding, List<In
   /**
    * The replicas that a partition had before it was reassigned, and has again if that is undone.
    */
-  public static List<Integer> original(PartitionImage partition) {
+  public static List<Integer> originalReplicas(PartitionImage partition) {
     return without(partition.replicas(), partition.addingReplicas());
   }
 
   /** The replicas that a partition has when its reassignment is complete. */
-  public static List<Integer> wanted(PartitionImage partition) {
+  public static List<Integer> targetReplicas(PartitionImage partition) {
     return without(partition.replicas(), partition.removingReplicas());
   }
 
@@ -41,7 +41,7 @@ public record Reassignment(List<Integer> replicas, List<Integer> adding, List<In
    * never reduces the number of copies.
    */
   public static Reassignment of(PartitionImage partition, List<Integer> target) {
-    List<Integer> original = original(partition);
+    List<Integer> original = originalReplicas(partition);
     Set<Integer> staying = new LinkedHashSet<>(original);
     partition.addingReplicas().stream()
         .filter(id -> partition.isr().contains(id))
@@ -58,10 +58,10 @@ public record Reassignment(List<Integer> replicas, List<Integer> adding, List<In
    * Applies this assignment to a partition change. Replicas that are dropped at once also leave the
    * ISR.
    */
-  public PartitionChange assignedBy(PartitionChange change, PartitionImage partition) {
+  public PartitionChange applyTo(PartitionChange change, PartitionImage partition) {
     return change
         .assign(replicas, adding, removing)
-        .inSync(partition.isr().stream().filter(replicas::contains).toList());
+        .setIsr(partition.isr().stream().filter(replicas::contains).toList());
   }
 
   private static List<Integer> without(List<Integer> from, List<Integer> those) {

@@ -57,7 +57,7 @@ final class ReassignmentAlteration {
     try {
       change(target).ifPresent(this::addChange);
       if (ReleaseLevels.hasBalancer(image)) {
-        keepBalancerAway(target);
+        cancelMoveAndPin(target);
       }
       return new Result(target.partition(), Errors.NONE, Optional.empty());
     } catch (ApiException e) {
@@ -88,13 +88,13 @@ final class ReassignmentAlteration {
    * not undo the operator's request, even if the partition is already in place. A cancellation
    * names no replicas, so it leaves an earlier pin as it is.
    */
-  private void keepBalancerAway(Target target) {
+  private void cancelMoveAndPin(Target target) {
     TopicPartition name = target.partition();
     PartitionId id =
         new PartitionId(image.topicByName(name.topic()).orElseThrow().id(), name.partition());
-    image.balancer().move(id).ifPresent(_ -> add(BalancerChange.dropped(id).record()));
+    image.balancer().move(id).ifPresent(_ -> add(BalancerChange.moveRemoved(id).record()));
     if (target.replicas().isPresent() || !image.balancer().pinned().containsKey(id)) {
-      image.balancer().pinning(id, true).forEach(this::add);
+      image.balancer().recordsToSetPin(id, true).forEach(this::add);
     }
   }
 
@@ -127,12 +127,12 @@ final class ReassignmentAlteration {
   private PartitionChange move(
       PartitionChange change, PartitionImage partition, List<Integer> wanted) {
     ManualAssignment.check(image, wanted, partition.replicas(), -1);
-    int replicas = Reassignment.wanted(partition).size();
+    int replicas = Reassignment.targetReplicas(partition).size();
     if (!command.allowReplicationFactorChange() && wanted.size() != replicas) {
       throw new InvalidReplicationFactorException(
           "The replication factor is changed from %s to %s".formatted(replicas, wanted.size()));
     }
-    return Reassignment.of(partition, wanted).assignedBy(change, partition);
+    return Reassignment.of(partition, wanted).applyTo(change, partition);
   }
 
   /**
@@ -144,15 +144,15 @@ final class ReassignmentAlteration {
     if (!partition.isReassigning()) {
       throw new NoReassignmentInProgressException(Errors.NO_REASSIGNMENT_IN_PROGRESS.message());
     }
-    List<Integer> original = Reassignment.original(partition);
+    List<Integer> original = Reassignment.originalReplicas(partition);
     if (original.isEmpty()) {
       throw new InvalidReplicaAssignmentException(
           "Invalid replica assignment: addingReplicas contains all replicas.");
     }
-    List<Integer> inSync = those(partition.isr(), original);
+    List<Integer> inSync = intersection(partition.isr(), original);
     change.assign(original, List.of(), List.of());
     if (!inSync.isEmpty()) {
-      return change.inSync(inSync);
+      return change.setIsr(inSync);
     }
     if (!unclean) {
       throw new InvalidReplicaAssignmentException(
@@ -160,10 +160,10 @@ final class ReassignmentAlteration {
                   + " leader election.")
               .formatted(name.topic(), name.partition()));
     }
-    return change.inSync(List.of(original.getFirst())).electing(PartitionChange.Election.UNCLEAN);
+    return change.setIsr(List.of(original.getFirst())).setElectionType(PartitionChange.Election.UNCLEAN);
   }
 
-  private static List<Integer> those(List<Integer> brokers, List<Integer> among) {
+  private static List<Integer> intersection(List<Integer> brokers, List<Integer> among) {
     return brokers.stream().filter(among::contains).toList();
   }
 }

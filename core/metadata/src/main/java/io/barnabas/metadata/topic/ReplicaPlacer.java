@@ -32,12 +32,12 @@ public final class ReplicaPlacer {
     ring =
         ring(
             brokers.stream()
-                .filter(broker -> broker.isActive() && broker.hasOpenDirectory())
+                .filter(broker -> broker.isActive() && broker.hasUncordonedDirectory())
                 .toList());
     spare =
         ring(
             brokers.stream()
-                .filter(broker -> !broker.isActive() && broker.hasOpenDirectory())
+                .filter(broker -> !broker.isActive() && broker.hasUncordonedDirectory())
                 .toList());
   }
 
@@ -65,7 +65,7 @@ public final class ReplicaPlacer {
    * Returns a broker's index in the round-robin order of active brokers, or 0 if it is not among
    * them.
    */
-  int placeOf(int brokerId) {
+  int ringIndexOf(int brokerId) {
     for (int place = 0; place < ring.size(); place++) {
       if (ring.get(place).id() == brokerId) {
         return place;

@@ -76,7 +76,7 @@ final class TopicCreation {
     Map<String, Long> mentions =
         command.topics().stream()
             .collect(Collectors.groupingBy(NewTopic::name, Collectors.counting()));
-    rememberNames();
+    indexCollidingNames();
     Map<String, TopicResult> results = new LinkedHashMap<>();
     for (NewTopic topic : command.topics()) {
       if (!results.containsKey(topic.name())) {
@@ -91,7 +91,7 @@ final class TopicCreation {
    * Indexes the existing topic names that could collide with a new one. Only names with a dot or an
    * underscore can collide.
    */
-  private void rememberNames() {
+  private void indexCollidingNames() {
     if (command.topics().stream().anyMatch(topic -> Topic.hasCollisionChars(topic.name()))) {
       image.topicIds().keySet().stream()
           .filter(Topic::hasCollisionChars)
@@ -120,18 +120,18 @@ final class TopicCreation {
   private TopicResult create(NewTopic topic) {
     checkName(topic.name());
     Map<String, String> configs = configs(topic);
-    List<List<Integer>> placed = placed(topic);
+    List<List<Integer>> placed = placeReplicas(topic);
     if (partitionsAdded + placed.size() > MAX_PARTITIONS_PER_REQUEST) {
       throw tooManyPartitions();
     }
-    command.quota().take(placed.size());
+    command.quota().charge(placed.size());
     partitionsAdded += placed.size();
     Uuid id = newId();
     if (Topic.hasCollisionChars(topic.name())) {
       namesByUnified.put(Topic.unifyCollisionChars(topic.name()), topic.name());
     }
     addRecords(topic.name(), id, placed, configs);
-    records.addAll(ManualAssignment.pins(image, id, 0, topic.assignments().size()));
+    records.addAll(ManualAssignment.pinRecords(image, id, 0, topic.assignments().size()));
     return new TopicResult(
         topic.name(),
         command.validateOnly() ? Optional.empty() : Optional.of(id),
@@ -199,18 +199,18 @@ final class TopicCreation {
           "Null value not supported for topic configs: " + String.join(",", nulls));
     }
     TopicSettings.validate(topic.name(), values, command.defaults().settings());
-    values.replaceAll(TopicSettings::plain);
+    values.replaceAll(TopicSettings::canonicalValue);
     ShareGroupSettings.checkLevel(image, values);
     TieredTopicSettings.checkChange(
         image, topic.name(), Map.of(), values, command.defaults().settings());
     SchemaValidation.checkLevel(image, values);
-    ReleaseLevels.removeNewer(image, values);
+    ReleaseLevels.removeSettingsAboveLevel(image, values);
     return values;
   }
 
-  private List<List<Integer>> placed(NewTopic topic) {
+  private List<List<Integer>> placeReplicas(NewTopic topic) {
     if (!topic.assignments().isEmpty()) {
-      return assigned(topic);
+      return validatedManualAssignment(topic);
     }
     if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
       throw new InvalidReplicationFactorException(
@@ -239,7 +239,7 @@ final class TopicCreation {
             .formatted(MAX_PARTITIONS_PER_REQUEST));
   }
 
-  private List<List<Integer>> assigned(NewTopic topic) {
+  private List<List<Integer>> validatedManualAssignment(NewTopic topic) {
     if (topic.replicationFactor() != -1) {
       throw new InvalidRequestException(
           "A manual partition assignment was specified, but replication factor was not set to -1.");

@@ -141,11 +141,11 @@ class BrokerCommandsTest {
     "none, OLD, 123 isr 3 elr 12 led by 3, 123 isr 3 elr 2 led by 3",
     "none, OLD, 123 isr 12 led by 1, 123 isr 2 led by 2",
     "none, OLD, 12 isr 1 elr 2 led by -, 12 isr 2 led by 2",
-    "none, OLD, 12 isr 1 led by 1, 12 isr 1 doubted led by -",
-    "none, OLD, 12 isr 1 led by -, 12 isr 1 doubted led by -",
+    "none, OLD, 12 isr 1 led by 1, 12 isr 1 olderFiles led by -",
+    "none, OLD, 12 isr 1 led by -, 12 isr 1 olderFiles led by -",
     "none, OLD, 123 isr 1 elr 23 led by -, 123 isr 2 elr 3 led by 2",
-    "none, AS_LEFT, 12 isr 1 doubted led by -, 12 isr 1 doubted led by -",
-    "none, OLD, 12 isr 1 doubted led by -, 12 isr 1 doubted led by -",
+    "none, AS_LEFT, 12 isr 1 olderFiles led by -, 12 isr 1 olderFiles led by -",
+    "none, OLD, 12 isr 1 olderFiles led by -, 12 isr 1 olderFiles led by -",
     "none, CRASHED, 12 isr 1 led by 1, 12 isr 1 led by -",
   })
   void whoeverCrashedIsEligibleOnlyForWhatWasFsyncedAndWithOldFilesForNothing(
@@ -167,7 +167,7 @@ class BrokerCommandsTest {
    * or with a copy of it from before.
    */
   @ParameterizedTest
-  @CsvSource({"0, 1 isr 1 led by 1", "-1, 1 isr 1 doubted led by -"})
+  @CsvSource({"0, 1 isr 1 led by 1", "-1, 1 isr 1 olderFiles led by -"})
   void whoeverGetsItsDiskBackLeadsWhatIsOnItAsItWasLeft(long older, String after) {
     Uuid disk = new Uuid(5, 5);
     ClusterImage image = Partitions.cluster("faaa", "1 isr 1 led by -", Map.of());
@@ -313,11 +313,11 @@ class BrokerCommandsTest {
     Decision<Registered> joined = joining(3, 1, false, List.of()).decide(image, 0);
     ClusterImage next = image.apply(joined.records());
     long epoch = joined.response().epoch();
-    Decision<BrokerHeartbeat.Heard> early = heartbeat(3, epoch, image.version()).decide(next, 0);
+    Decision<BrokerHeartbeat.Response> early = heartbeat(3, epoch, image.version()).decide(next, 0);
     assertThat(early)
-        .isEqualTo(new Decision<>(List.of(), new BrokerHeartbeat.Heard(false, true, false)));
-    Decision<BrokerHeartbeat.Heard> late = heartbeat(3, epoch, next.version()).decide(next, 0);
-    assertThat(late.response()).isEqualTo(new BrokerHeartbeat.Heard(true, false, false));
+        .isEqualTo(new Decision<>(List.of(), new BrokerHeartbeat.Response(false, true, false)));
+    Decision<BrokerHeartbeat.Response> late = heartbeat(3, epoch, next.version()).decide(next, 0);
+    assertThat(late.response()).isEqualTo(new BrokerHeartbeat.Response(true, false, false));
     assertThat(next.apply(late.records()).broker(3).orElseThrow().isActive()).isTrue();
   }
 

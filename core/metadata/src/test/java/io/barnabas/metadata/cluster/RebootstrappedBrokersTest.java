@@ -37,7 +37,7 @@ class RebootstrappedBrokersTest {
     for (int id = 1; id <= 3; id++) {
       BrokerImage broker = image.broker(id).orElseThrow();
       directories.add(
-          new MetadataRecord.BrokerRegistered(broker.in(List.of(directory(id)), List.of())));
+          new MetadataRecord.BrokerRegistered(broker.withDirectories(List.of(directory(id)), List.of())));
     }
     PartitionImage known = Partitions.of(image);
     directories.add(
@@ -116,7 +116,7 @@ class RebootstrappedBrokersTest {
     Collections.shuffle(order, random);
     ClusterImage image = bootstrapped("123 isr 23 led by 2");
     for (int broker : order) {
-      assertThat(RebootstrappedBrokers.areAwaited(image, Partitions.of(image)) || broker == 1)
+      assertThat(RebootstrappedBrokers.waitsForGivenUpBrokers(image, Partitions.of(image)) || broker == 1)
           .as("%s is awaited", broker)
           .isTrue();
       image =
@@ -124,7 +124,7 @@ class RebootstrappedBrokersTest {
               ? unregister(image, broker)
               : start(image, broker, Files.CRASHED, broker == 1 ? 1 : EMPTY + broker);
     }
-    assertThat(RestoredMetadata.isWaiting(Partitions.of(image))).isTrue();
+    assertThat(RestoredMetadata.isAwaitingComparison(Partitions.of(image))).isTrue();
     ElectNewest.Newest newest =
         new ElectNewest.Newest(Partitions.TOPIC, 0, Partitions.of(image).partitionEpoch(), 1, 9);
     ClusterImage led =
@@ -136,7 +136,7 @@ class RebootstrappedBrokersTest {
   void oneThatComesBackWithItsDiskLeadsWhatItHasInSync() {
     ClusterImage bootstrapped = start(bootstrapped("123 isr 23 led by 2"), 1, Files.AS_LEFT, 1);
     assertThat(Partitions.show(bootstrapped)).isEqualTo("123 isr 23 led by -");
-    assertThat(ElectNewest.awaited(bootstrapped, Partitions.of(bootstrapped), Set.of()))
+    assertThat(ElectNewest.awaitedBrokers(bootstrapped, Partitions.of(bootstrapped), Set.of()))
         .containsExactly(2, 3);
     assertThat(Partitions.show(start(bootstrapped, 3, Files.CRASHED, 3)))
         .isEqualTo("123 isr 3 elr 2 led by 3");
@@ -147,6 +147,6 @@ class RebootstrappedBrokersTest {
   void whatNobodyHasAnyMoreStaysAsItIs() {
     ClusterImage bootstrapped = bootstrapped("23 isr 23 led by 2");
     ClusterImage without = unregister(unregister(bootstrapped, 2), 3);
-    assertThat(RestoredMetadata.isWaiting(Partitions.of(without))).isFalse();
+    assertThat(RestoredMetadata.isAwaitingComparison(Partitions.of(without))).isFalse();
   }
 }

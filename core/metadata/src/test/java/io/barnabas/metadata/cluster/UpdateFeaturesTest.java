@@ -42,7 +42,7 @@ class UpdateFeaturesTest {
               new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 0)));
 
   private static ClusterImage bootstrapped(ClusterImage image) {
-    return image.apply(Features.bootstrapping(image));
+    return image.apply(Features.bootstrapRecords(image));
   }
 
   private static Update update(String feature, int level, UpgradeType type) {
@@ -74,7 +74,7 @@ class UpdateFeaturesTest {
                 (short) 2,
                 Features.RELEASE,
                 (short) 4));
-    assertThat(Features.bootstrapping(bootstrapped)).isEmpty();
+    assertThat(Features.bootstrapRecords(bootstrapped)).isEmpty();
   }
 
   @ParameterizedTest
@@ -232,7 +232,7 @@ class UpdateFeaturesTest {
     ClusterImage unfit =
         atLevelOne.apply(
             List.of(new MetadataRecord.TopicCreated(TransactionTopic.NAME, new Uuid(1, 2))));
-    assertThat(TransactionTopic.isInTheWay(unfit)).isTrue();
+    assertThat(TransactionTopic.existsWithUnsafeSettings(unfit)).isTrue();
     assertThat(decide(unfit, down).response().error()).isEqualTo(Errors.NONE);
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, TransactionTopic.NAME);
     ClusterImage used =

@@ -35,7 +35,7 @@ class ClusterHistoryTest {
   private long nowMs;
 
   ClusterHistoryTest() {
-    apply(Features.bootstrapping(state.image()));
+    apply(Features.bootstrapRecords(state.image()));
   }
 
   private void apply(List<MetadataRecord> records) {
@@ -82,7 +82,7 @@ class ClusterHistoryTest {
   }
 
   private Stream<StoredEvent> of(String topic) {
-    return state.history().ofPartitions(topic::equals, OptionalInt.empty());
+    return state.history().partitionEvents(topic::equals, OptionalInt.empty());
   }
 
   private static int droppableBytes(Stream<StoredEvent> events) {
@@ -121,7 +121,7 @@ class ClusterHistoryTest {
       lead("large", List.of(2, 3), Cause.of(Cause.Type.SESSION_TIMEOUT, 1));
     }
     assertThat(of("calm")).hasSize(5);
-    assertThat(state.history().ofNodes().map(StoredEvent::kind))
+    assertThat(state.history().nodeEvents().map(StoredEvent::kind))
         .containsExactly(EventKind.BROKER_FENCED);
     assertThat(droppableBytes(of("large")))
         .isBetween(ClusterHistory.PARTITIONS_BYTES / 2, ClusterHistory.PARTITIONS_BYTES);
@@ -153,7 +153,7 @@ class ClusterHistoryTest {
       apply(List.of(new MetadataRecord.BrokerRegistered(Clusters.broker(id, Optional.empty()))));
       apply(List.of(new MetadataRecord.BrokerUnregistered(id, 1)));
     }
-    assertThat(state.history().ofNodes().map(StoredEvent::node).distinct())
+    assertThat(state.history().nodeEvents().map(StoredEvent::node).distinct())
         .hasSize(ClusterHistory.MAX_FORMER_NODES + 1)
         .contains(199);
   }
@@ -200,7 +200,7 @@ class ClusterHistoryTest {
       try {
         ClusterHistory read = MetadataSnapshot.decode(bytes).history();
         assertThat(
-                Stream.concat(read.ofNodes(), read.ofPartitions(_ -> true, OptionalInt.empty()))
+                Stream.concat(read.nodeEvents(), read.partitionEvents(_ -> true, OptionalInt.empty()))
                     .map(StoredEvent::event)
                     .toList())
             .hasSizeLessThanOrEqualTo(10);

@@ -169,7 +169,7 @@ class DamagedReplicasTest {
         new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty()).decide(lost, 0);
 
     assertThat(unclean.response().getFirst().error()).isEqualTo(Errors.NONE);
-    assertThat(UncleanElections.among(unclean.records(), lost)).isOne();
+    assertThat(UncleanElections.countIn(unclean.records(), lost)).isOne();
     PartitionImage elected =
         ((MetadataRecord.PartitionChanged) unclean.records().getFirst()).state();
     assertThat(elected.leader()).isOne();

@@ -44,13 +44,13 @@ class ElectNewestTest {
 
   @Test
   void theNewestReplicaLeadsAloneAtFirst() {
-    ClusterImage restored = Partitions.cluster("aaaa", "123 isr 3 doubted led by -", TWO_IN_SYNC);
+    ClusterImage restored = Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", TWO_IN_SYNC);
     assertThat(Partitions.show(elect(restored, 1, 7))).isEqualTo("123 isr 1 led by 1");
   }
 
   @Test
   void itsEpochIsAboveAllThatLogsMayHave() {
-    ClusterImage restored = Partitions.cluster("aaaa", "123 isr 3 doubted led by -", Map.of());
+    ClusterImage restored = Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", Map.of());
     assertThat(Partitions.of(elect(restored, 1, 7)).leaderEpoch())
         .as("the log's last epoch is 9, the metadata knows 5")
         .isEqualTo(9 + PartitionImage.SKIPPED_EPOCHS + 1);
@@ -64,7 +64,7 @@ class ElectNewestTest {
     // Another leads already.
     "aaaa, 123 isr 23 led by 2",
     // The newest is not there any more.
-    "faaa, 123 isr 3 doubted led by -"
+    "faaa, 123 isr 3 olderFiles led by -"
   })
   void otherwiseNothingChanges(String brokers, String partition) {
     ClusterImage image = Partitions.cluster(brokers, partition, TWO_IN_SYNC);
@@ -73,14 +73,14 @@ class ElectNewestTest {
 
   @Test
   void aComparisonOfAnEarlierStateCountsNoMore() {
-    ClusterImage image = Partitions.cluster("aaaa", "123 isr 3 doubted led by -", Map.of());
+    ClusterImage image = Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", Map.of());
     assertThat(Partitions.of(elect(image, 1, 6))).isEqualTo(Partitions.of(image));
   }
 
   /** Its newest files may be on another disk, whatever the others have. */
   @Test
   void olderFilesCountOnlyIfTheirOwnBrokerSaysThatTheyWereRestored() {
-    ClusterImage image = Partitions.cluster("aaaa", "123 isr 3 doubted led by -", Map.of());
+    ClusterImage image = Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", Map.of());
     assertThat(Partitions.of(elect(image, 1, 7, Set.of(1, 2)))).isEqualTo(Partitions.of(image));
   }
 
@@ -96,7 +96,7 @@ class ElectNewestTest {
   }
 
   private static ClusterImage withDirectories(ClusterImage image, Uuid... directories) {
-    BrokerImage broker = image.broker(1).orElseThrow().in(List.of(directories), List.of());
+    BrokerImage broker = image.broker(1).orElseThrow().withDirectories(List.of(directories), List.of());
     return image.apply(List.of(new MetadataRecord.BrokerRegistered(broker)));
   }
 
@@ -119,9 +119,9 @@ class ElectNewestTest {
   @Test
   void brokersThatMayComeBackWithAllRecordsAreNamed() {
     ClusterImage image = Partitions.cluster("aaff", "123 isr 3 elr 2 led by -", TWO_IN_SYNC);
-    assertThat(ElectNewest.awaited(image, Partitions.of(image), Set.of())).containsExactly(3, 2);
-    ClusterImage doubted = Partitions.cluster("aaaa", "123 isr 3 doubted led by -", TWO_IN_SYNC);
-    assertThat(ElectNewest.awaited(doubted, Partitions.of(doubted), Set.of(3))).isEmpty();
+    assertThat(ElectNewest.awaitedBrokers(image, Partitions.of(image), Set.of())).containsExactly(3, 2);
+    ClusterImage older = Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", TWO_IN_SYNC);
+    assertThat(ElectNewest.awaitedBrokers(older, Partitions.of(older), Set.of(3))).isEmpty();
   }
 
   @Test

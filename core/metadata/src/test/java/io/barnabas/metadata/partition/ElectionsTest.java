@@ -81,9 +81,9 @@ class ElectionsTest {
     "fffa, 123 isr 3 elr 12 led by -, 2, 2, 123 isr 2 elr 13 led by 2",
     "afaa, 123 isr 1 led by 1, 1, 2, 123 isr 1 led by 1",
     // Not if it may lack something; nor do those that certainly do.
-    "fffa, 123 isr 1 doubted led by -, 1, 1, 123 isr 1 doubted led by -",
-    "afaa, 123 isr 1 doubted led by -, 1, 2, 123 isr 1 doubted led by -",
-    "afaa, 123 isr 1 doubted led by -, 2, 2, 123 isr 1 doubted led by -",
+    "fffa, 123 isr 1 olderFiles led by -, 1, 1, 123 isr 1 olderFiles led by -",
+    "afaa, 123 isr 1 olderFiles led by -, 1, 2, 123 isr 1 olderFiles led by -",
+    "afaa, 123 isr 1 olderFiles led by -, 2, 2, 123 isr 1 olderFiles led by -",
   })
   void aBrokerThatComesBackLeadsWhatItHoldsAllOf(
       String brokers, String before, String minimum, int unfenced, String after) {
@@ -129,11 +129,11 @@ class ElectionsTest {
     "aaaa, 123 isr 3 elr 12 led by 3, min.insync.replicas, 3, 123 isr 3 elr 12 led by 3",
     "affa, 123 isr 3 elr 2 led by -, unclean.leader.election.enable, true, 123 isr 1 elr 23 led by"
         + " 1",
-    "affa, 123 isr 1 doubted led by -, unclean.leader.election.enable, true, 123 isr 1 led by 1",
+    "affa, 123 isr 1 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 1 led by 1",
     // Who was in sync last rather than who was not, if it is there.
-    "aaaa, 123 isr 3 doubted led by -, unclean.leader.election.enable, true, 123 isr 3 led by 3",
-    "aafa, 123 isr 32 doubted led by -, unclean.leader.election.enable, true, 123 isr 2 led by 2",
-    "aafa, 123 isr 3 doubted led by -, unclean.leader.election.enable, true, 123 isr 1 led by 1",
+    "aaaa, 123 isr 3 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 3 led by 3",
+    "aafa, 123 isr 32 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 2 led by 2",
+    "aafa, 123 isr 3 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 1 led by 1",
     "affa, 123 isr 3 elr 2 led by -, unclean.leader.election.enable, false, 123 isr 3 elr 2 led by"
         + " -",
   })
@@ -152,11 +152,11 @@ class ElectionsTest {
   void aControlledShutdownHandsOverBeforeTheBrokerStops() {
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 123 led by 1", Map.of());
     Step asked = heartbeat(image, 1, false, true);
-    assertThat(asked.heard()).isEqualTo(new BrokerHeartbeat.Heard(true, false, false));
+    assertThat(asked.heard()).isEqualTo(new BrokerHeartbeat.Response(true, false, false));
     assertThat(Partitions.show(asked.image())).isEqualTo("123 isr 23 led by 2");
     assertThat(asked.image().broker(1).orElseThrow().inControlledShutdown()).isTrue();
     Step released = heartbeat(asked.image(), 1, false, true);
-    assertThat(released.heard()).isEqualTo(new BrokerHeartbeat.Heard(true, true, true));
+    assertThat(released.heard()).isEqualTo(new BrokerHeartbeat.Response(true, true, true));
     assertThat(released.image().broker(1).orElseThrow().fenced()).isTrue();
   }
 
@@ -172,10 +172,10 @@ class ElectionsTest {
   void aBrokerThatCannotServeIsFencedUntilItCan() {
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 123 led by 1", Map.of());
     Step step = heartbeat(image, 1, true, false);
-    assertThat(step.heard()).isEqualTo(new BrokerHeartbeat.Heard(true, true, false));
+    assertThat(step.heard()).isEqualTo(new BrokerHeartbeat.Response(true, true, false));
     assertThat(Partitions.show(step.image())).isEqualTo("123 isr 23 led by 2");
     Step back = heartbeat(step.image(), 1, false, false);
-    assertThat(back.heard()).isEqualTo(new BrokerHeartbeat.Heard(true, false, false));
+    assertThat(back.heard()).isEqualTo(new BrokerHeartbeat.Response(true, false, false));
     assertThat(Partitions.show(back.image())).isEqualTo("123 isr 23 led by 2");
   }
 
@@ -194,7 +194,7 @@ class ElectionsTest {
         Partitions.cluster(
             brokers, before, Map.of("min.insync.replicas", before.contains("elr") ? "2" : "1"));
     Step hangs = heartbeat(image, 1, true, false);
-    assertThat(hangs.heard()).isEqualTo(new BrokerHeartbeat.Heard(true, false, false));
+    assertThat(hangs.heard()).isEqualTo(new BrokerHeartbeat.Response(true, false, false));
     assertThat(hangs.image().broker(1).orElseThrow().isActive()).isFalse();
     assertThat(hangs.image().broker(1).orElseThrow().inControlledShutdown()).isFalse();
     assertThat(Partitions.show(hangs.image())).isEqualTo(after);
@@ -343,7 +343,7 @@ class ElectionsTest {
     // There is nobody who may hold more.
     "ffff, 123 isr 1 led by -, 123 isr 1 led by 1",
   })
-  void doubtAboutABrokerLastsWhileAnotherHoldsAll(String brokers, String before, String after) {
+  void aCrashedReplicaDoesNotLeadWhileAnotherHasAllRecords(String brokers, String before, String after) {
     ClusterImage image =
         Partitions.cluster(
             brokers, before, Map.of("min.insync.replicas", "2", "flush.messages", "10000"));
@@ -390,11 +390,11 @@ class ElectionsTest {
     return decision.records().isEmpty() ? image : image.apply(decision.records());
   }
 
-  private record Step(ClusterImage image, BrokerHeartbeat.Heard heard) {}
+  private record Step(ClusterImage image, BrokerHeartbeat.Response heard) {}
 
   private static Step heartbeat(
       ClusterImage image, int broker, boolean wantFence, boolean wantShutDown) {
-    Decision<BrokerHeartbeat.Heard> decision =
+    Decision<BrokerHeartbeat.Response> decision =
         new BrokerHeartbeat(
                 broker, 1, 1, wantFence, wantShutDown, List.of(), Optional.empty(), List.of())
             .decide(image, 0);

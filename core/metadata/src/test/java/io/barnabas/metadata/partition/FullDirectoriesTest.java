@@ -43,7 +43,7 @@ class FullDirectoriesTest {
         .forEach((id, broker) ->
             records.add(
                 new MetadataRecord.BrokerRegistered(
-                    broker.in(List.of(directory(id), second(id)), List.of()))));
+                    broker.withDirectories(List.of(directory(id), second(id)), List.of()))));
     ClusterImage next = image.apply(records);
     for (int broker : Partitions.of(next).replicas()) {
       next = isIn(next, broker, directory(broker));

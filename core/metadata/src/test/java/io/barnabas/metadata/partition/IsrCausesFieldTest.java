@@ -15,7 +15,7 @@ class IsrCausesFieldTest {
   void aLeaderNamesOnlyWhatItCanKnow() {
     assertThat(IsrCausesField.add(new PartitionData(), List.of()).unknownTaggedFields()).isEmpty();
     List<Cause> named = List.of(SLOW, Cause.of(Cause.Type.CRASH, 2));
-    assertThat(IsrCausesField.in(IsrCausesField.add(new PartitionData(), named)))
+    assertThat(IsrCausesField.readFrom(IsrCausesField.add(new PartitionData(), named)))
         .containsExactly(SLOW);
   }
 
@@ -28,7 +28,7 @@ class IsrCausesFieldTest {
       for (int i = random.nextInt(4); i >= 0; i--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }
-      assertThat(IsrCausesField.in(partition))
+      assertThat(IsrCausesField.readFrom(partition))
           .allMatch(cause -> cause.type().name().startsWith("FOLLOWER_"));
     }
   }

@@ -32,7 +32,7 @@ class LeaderChoiceTest {
     for (int broker : Partitions.digits(inMaintenance)) {
       image =
           image.apply(
-              image.balancer().marking(new Mark(Mark.Kind.MAINTENANCE, broker), true).toList());
+              image.balancer().recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, broker), true).toList());
     }
     assertThat(Partitions.of(fence(image, 1)).leader()).isEqualTo(leader);
   }
@@ -50,7 +50,7 @@ class LeaderChoiceTest {
   @CsvSource({"1 isr 1 led by 1", "1 isr 1 led by -"})
   void aStandaloneBrokerLeadsInANewEpochAfterEachStart(String partition) {
     ClusterImage before = Partitions.cluster("afff", partition, Map.of());
-    ClusterImage after = before.apply(new Elections(before).leadingAnew(1));
+    ClusterImage after = before.apply(new Elections(before).changesWithNewLeaderEpochs(1));
     assertThat(Partitions.of(after).leader()).isOne();
     assertThat(Partitions.of(after).leaderEpoch())
         .isEqualTo(Partitions.of(before).leaderEpoch() + 1);
@@ -70,7 +70,7 @@ class LeaderChoiceTest {
 
   @Test
   void aProposalDoesNotWaitBehindTheCommandsOfClients() {
-    assertThat(new AlterPartition(1, 1, List.of()).isMembers()).isTrue();
+    assertThat(new AlterPartition(1, 1, List.of()).isFromClusterNode()).isTrue();
   }
 
   /** An eligible replica would otherwise lead later with records that the new leader lacks. */

@@ -23,21 +23,21 @@ class RestoredMetadataTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"123 isr 23 led by 2", "123 isr 2 elr 3 led by -", "123 isr 3 doubted led by -"})
+      strings = {"123 isr 23 led by 2", "123 isr 2 elr 3 led by -", "123 isr 3 olderFiles led by -"})
   void noReplicaLeadsBeforeAllWereCompared(String before) {
     ClusterImage image = restored(before);
-    assertThat(Partitions.show(image)).isEqualTo("123 isr 123 doubted led by -");
-    assertThat(RestoredMetadata.isWaiting(Partitions.of(image))).isTrue();
-    assertThat(ElectNewest.isLost(image, Partitions.of(image), Set.of())).isTrue();
+    assertThat(Partitions.show(image)).isEqualTo("123 isr 123 olderFiles led by -");
+    assertThat(RestoredMetadata.isAwaitingComparison(Partitions.of(image))).isTrue();
+    assertThat(ElectNewest.hasNoCompleteReplicaToWaitFor(image, Partitions.of(image), Set.of())).isTrue();
   }
 
   @Test
   void itStaysSoWhenBrokersRegisterOrAreGivenUp() {
     ClusterImage image = restored("123 isr 23 led by 2");
     ClusterImage fenced =
-        image.apply(new Elections(image).without(Set.of(1, 2, 3), Causes.UNRECORDED));
+        image.apply(new Elections(image).changesWithoutBrokers(Set.of(1, 2, 3), Causes.UNRECORDED));
     ClusterImage without = fenced.apply(new UnregisterBroker(3).decide(fenced, 0).records());
-    assertThat(RestoredMetadata.isWaiting(Partitions.of(without))).isTrue();
+    assertThat(RestoredMetadata.isAwaitingComparison(Partitions.of(without))).isTrue();
   }
 
   @Test
@@ -46,8 +46,8 @@ class RestoredMetadataTest {
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 23 led by 2", unclean);
     ClusterImage restored = image.apply(RestoredMetadata.records(image));
     ClusterImage later =
-        restored.apply(new Elections(restored).without(Set.of(3), Causes.UNRECORDED));
-    assertThat(RestoredMetadata.isWaiting(Partitions.of(later))).isTrue();
+        restored.apply(new Elections(restored).changesWithoutBrokers(Set.of(3), Causes.UNRECORDED));
+    assertThat(RestoredMetadata.isAwaitingComparison(Partitions.of(later))).isTrue();
   }
 
   @Test
@@ -65,8 +65,8 @@ class RestoredMetadataTest {
   }
 
   @Test
-  void theLastOneInSyncThatComesIntoDoubtWaitsForItsNewerFiles() {
-    ClusterImage image = Partitions.cluster("aaaa", "123 isr 3 doubted led by -", Map.of());
-    assertThat(RestoredMetadata.isWaiting(Partitions.of(image))).isFalse();
+  void theLastInSyncReplicaWithOlderFilesWaitsForItsNewerFiles() {
+    ClusterImage image = Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", Map.of());
+    assertThat(RestoredMetadata.isAwaitingComparison(Partitions.of(image))).isFalse();
   }
 }

@@ -48,7 +48,7 @@ class UncleanElectionsTest {
                 new MetadataRecord.LeaderAndIsr(
                     0, leader, List.of(leader), List.of(), 6, 6, IsrTrust.FULL)),
             Causes.UNRECORDED);
-    assertThat(UncleanElections.among(List.of(whole), image)).isEqualTo(unclean);
-    assertThat(UncleanElections.among(List.of(leaderOnly), image)).isEqualTo(unclean);
+    assertThat(UncleanElections.countIn(List.of(whole), image)).isEqualTo(unclean);
+    assertThat(UncleanElections.countIn(List.of(leaderOnly), image)).isEqualTo(unclean);
   }
 }

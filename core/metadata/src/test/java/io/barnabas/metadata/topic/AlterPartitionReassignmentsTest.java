@@ -80,7 +80,7 @@ class AlterPartitionReassignmentsTest {
   private void inSync(Integer... brokers) {
     TopicImage topic = image.topicByName("t").orElseThrow();
     new PartitionChange(new Elections(image), topic, 0, Causes.UNRECORDED)
-        .inSync(List.of(brokers))
+        .setIsr(List.of(brokers))
         .record()
         .ifPresent(record -> apply(List.of(record)));
   }

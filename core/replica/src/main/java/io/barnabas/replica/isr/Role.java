@@ -37,7 +37,7 @@ public sealed interface Role {
      * limited by the number of replicas.
      */
     public int effectiveMinIsr(int minInsyncReplicas) {
-      return PartitionImage.enoughInSync(minInsyncReplicas, replicas, adding);
+      return PartitionImage.effectiveMinIsr(minInsyncReplicas, replicas, adding);
     }
 
     /** Whether the ISR is large enough for acks=all. */

@@ -422,7 +422,7 @@ final class DirectoryReconciler {
     node.recovery().reportIfDamaged(id);
     int nodeId = node.self().nodeId();
     if (known.healthOf(nodeId) == ReplicaHealth.LOSS_ACCEPTED
-        || (known.needsRepair(nodeId) && !known.isReliedOn(nodeId))) {
+        || (known.needsRepair(nodeId) && !known.isInIsrOrElr(nodeId))) {
       // The replica will start again without its files, so another data directory can take it.
       node.recovery().forgetReplica(id);
       node.locations().forgetReplica(id);

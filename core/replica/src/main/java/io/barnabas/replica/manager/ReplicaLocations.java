@@ -160,7 +160,7 @@ final class ReplicaLocations {
    */
   private boolean mayCreateEmpty(PartitionImage known, boolean isRegistered) {
     boolean isReliedOn =
-        known.isReliedOn(nodeId) && known.healthOf(nodeId) != ReplicaHealth.LOSS_ACCEPTED;
+        known.isInIsrOrElr(nodeId) && known.healthOf(nodeId) != ReplicaHealth.LOSS_ACCEPTED;
     return directories.isDirectoryGone(known.directoryOf(nodeId))
         ? isRegistered && !isReliedOn
         : known.partitionEpoch() == 0 || !isReliedOn;

@@ -141,7 +141,7 @@ final class ReplicaReconciler {
                     new BatchSupplier.Located(
                         directory,
                         known.leaderEpoch(),
-                        known.isReliedOn(node.self().nodeId()),
+                        known.isInIsrOrElr(node.self().nodeId()),
                         node.openReplicas().replica(id).map(Replica::log))));
   }
 

@@ -177,7 +177,7 @@ public final class ReplicaRecovery {
   }
 
   private Reliance reliance(PartitionImage known) {
-    if (!known.isReliedOn(nodeId)) {
+    if (!known.isInIsrOrElr(nodeId)) {
       return Reliance.NONE;
     }
     return completeCopies(known).isEmpty() ? Reliance.SOLE : Reliance.SHARED;
@@ -198,7 +198,7 @@ public final class ReplicaRecovery {
         tail,
         known.leaderEpoch(),
         reliance(known),
-        known.isReliedOn(nodeId) || known.isr().size() == 1);
+        known.isInIsrOrElr(nodeId) || known.isr().size() == 1);
   }
 
   private Outcome performAction(

@@ -37,7 +37,7 @@ public record ClientReport(
   /**
    * Returns a copy of this report with other lists of produced topics, fetched topics and refusals.
    */
-  public ClientReport with(
+  public ClientReport withDetails(
       List<TopicTraffic> someProduced, List<TopicTraffic> someFetched, List<Refusal> someRefusals) {
     return new ClientReport(
         key,

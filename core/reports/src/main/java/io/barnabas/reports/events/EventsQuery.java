@@ -73,7 +73,7 @@ public record EventsQuery(
    * Returns a copy of this query that selects the events after a previous report's cursor. A cursor
    * of 0 is before all events.
    */
-  public EventsQuery following(long cursor) {
+  public EventsQuery afterCursor(long cursor) {
     return new EventsQuery(
         kinds,
         topic,

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 /**
  * The events of partitions and nodes that an {@link EventsQuery} selects.
  * @param events oldest first
- * @param cursor the position from which {@link EventsQuery#following} continues, on any broker
+ * @param cursor the position from which {@link EventsQuery#afterCursor} continues, on any broker
  * @param more whether the limit excluded events: newer ones if the query had a cursor, and
  * otherwise older ones
  * @param dropped whether the bounded history has discarded any event after the query's cursor

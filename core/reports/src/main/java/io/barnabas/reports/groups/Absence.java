@@ -51,7 +51,7 @@ public record Absence(GroupEvent departure, OptionalLong longestEarlierMs, boole
     }
     OptionalLong longestMs = pausesMs.stream().mapToLong(Long::longValue).max();
     boolean mayBeNewJob =
-        hasWholeRun && longestRunMs < Patience.JOB_RUN_MS && pausesMs.size() < MIN_PAUSES;
+        hasWholeRun && longestRunMs < GroupThresholds.JOB_RUN_MS && pausesMs.size() < MIN_PAUSES;
     return GroupEvent.lastTrigger(events.reversed().stream())
         .map(last -> new Absence(last, longestMs, mayBeNewJob));
   }
@@ -67,7 +67,7 @@ public record Absence(GroupEvent departure, OptionalLong longestEarlierMs, boole
    * a new job. After a member exceeded max.poll.interval.ms, it is always true.
    */
   public boolean isOverdue(long nowMs) {
-    long usualMs = mayBeNewJob ? Patience.NEW_JOB_ABSENCE_MS : Patience.ABSENCE_MS;
+    long usualMs = mayBeNewJob ? GroupThresholds.NEW_JOB_ABSENCE_MS : GroupThresholds.ABSENCE_MS;
     long leastMs = followsFailure() ? 0 : usualMs;
     return departure.isSlowPoll()
         || nowMs - departure.timeMs() >= Math.max(leastMs, 2 * longestEarlierMs.orElse(0));

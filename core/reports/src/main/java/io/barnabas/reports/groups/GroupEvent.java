@@ -114,13 +114,13 @@ public record GroupEvent(
    * Returns whether the last commit of a group without members may come from a consumer that
    * assigns its own partitions, and so never joins the group.
    */
-  public static boolean isByOutsider(long commitMs, Optional<GroupEvent> newest) {
+  public static boolean isCommitByNonMember(long commitMs, Optional<GroupEvent> newest) {
     return commitMs > newest.map(GroupEvent::timeMs).orElse(0L)
         || newest.filter(event -> event.cause == GroupCause.NON_MEMBER_COMMITTED).isPresent();
   }
 
   /** Returns a copy of this event without the offsets of topics that the caller may not see. */
-  public GroupEvent showing(Predicate<String> isVisibleTopic) {
+  public GroupEvent withVisibleTopicsOnly(Predicate<String> isVisibleTopic) {
     List<Offset> shown = offsets.stream().filter(it -> isVisibleTopic.test(it.topic())).toList();
     return new GroupEvent(
         sequence, timeMs, kind, cause, generation, member, clientReason, durationMs, count, shown);

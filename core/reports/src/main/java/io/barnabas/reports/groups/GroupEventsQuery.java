@@ -30,7 +30,7 @@ public record GroupEventsQuery(
    * Returns a copy of this query that selects the events after a cursor. The cursor merges those of
    * all nodes' previous reports, with the maximum for each partition.
    */
-  public GroupEventsQuery following(Map<Integer, Long> cursor) {
+  public GroupEventsQuery afterCursor(Map<Integer, Long> cursor) {
     return new GroupEventsQuery(group, sinceMs, untilMs, Optional.of(Map.copyOf(cursor)), limit);
   }
 }

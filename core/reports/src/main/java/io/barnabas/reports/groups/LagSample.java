@@ -8,7 +8,7 @@ package io.barnabas.reports.groups;
  */
 public record LagSample(long timeMs, long lag, long committed, int partitions) {
   /** Returns whether nothing was produced or committed between this sample and the other. */
-  public boolean isLike(LagSample other) {
+  public boolean hasSameProgressAs(LagSample other) {
     return lag == other.lag && committed == other.committed && partitions == other.partitions;
   }
 }

@@ -46,18 +46,18 @@ public record LagTrend(
    */
   public static Optional<LagTrend> of(List<LagSample> samples) {
     int count = samples.size();
-    if (count < 2 || !follows(samples.get(count - 2), samples.getLast())) {
+    if (count < 2 || !areComparable(samples.get(count - 2), samples.getLast())) {
       return Optional.empty();
     }
     LagSample last = samples.getLast();
     int from = count - 2;
     while (from > 0
-        && follows(samples.get(from - 1), samples.get(from))
+        && areComparable(samples.get(from - 1), samples.get(from))
         && last.timeMs() - samples.get(from - 1).timeMs() <= WINDOW_MS) {
       from--;
     }
     // A pause before the present traffic would dilute its rates.
-    while (from < count - 2 && samples.get(from).isLike(samples.get(from + 1))) {
+    while (from < count - 2 && samples.get(from).hasSameProgressAs(samples.get(from + 1))) {
       from++;
     }
     LagSample previous = samples.get(count - 2);
@@ -92,7 +92,7 @@ public record LagTrend(
    * Returns whether rates can be computed between two consecutive samples. They cannot across an
    * offset reset, a first commit for a partition, or a clock that went back.
    */
-  private static boolean follows(LagSample before, LagSample after) {
+  private static boolean areComparable(LagSample before, LagSample after) {
     return before.partitions() == after.partitions()
         && before.committed() <= after.committed()
         && before.timeMs() < after.timeMs();

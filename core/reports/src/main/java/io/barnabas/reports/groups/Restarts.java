@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param lastMs when the latest of them joined
  */
 public record Restarts(long firstMs, long lastMs) {
-  public static final int COUNT = Patience.MIN_FAILURES;
+  public static final int COUNT = GroupThresholds.MIN_FAILURES;
 
   /**
    * Finds in a group's events the last {@link #COUNT} members that joined and left again; empty if

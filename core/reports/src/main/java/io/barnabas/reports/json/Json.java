@@ -112,7 +112,7 @@ public final class Json {
   }
 
   /** Returns the longest prefix of the values whose JSON array takes at most {@code maxBytes}. */
-  public static <T> List<T> fitting(Iterable<T> values, int maxBytes) {
+  public static <T> List<T> prefixThatFits(Iterable<T> values, int maxBytes) {
     List<T> taken = new ArrayList<>();
     long bytes = 1;
     for (T value : values) {

@@ -1,6 +1,6 @@
 package io.barnabas.reports.queues;
 
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.util.Optional;
 
 /**
@@ -51,7 +51,7 @@ public record QueuePartition(
    * Returns whether records of this share partition are held up or discarded, so that the group is
    * worth examining.
    */
-  public boolean needsLook(long nowMs) {
+  public boolean needsAttention(long nowMs) {
     return problem.isPresent()
         || heapLimit.isPresent()
         || discarded > 0
@@ -70,7 +70,7 @@ public record QueuePartition(
   /** Whether other records wait behind a batch whose timestamp is well in the future. */
   public boolean isHeldByTimestamp(long nowMs) {
     return delay
-        .filter(it -> it.timestampMs() - nowMs >= Patience.STUCK_MS)
+        .filter(it -> it.timestampMs() - nowMs >= GroupThresholds.STUCK_MS)
         .filter(it -> waiting - backingOff > it.records())
         .isPresent();
   }

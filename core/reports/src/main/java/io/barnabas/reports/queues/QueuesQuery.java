@@ -8,7 +8,7 @@ import java.util.Optional;
  * caller may not describe are omitted.
  * @param group empty for all share groups
  * @param suspectsOnly selects only the partitions whose records are {@linkplain
- * QueuePartition#needsLook held up or discarded}. An older release ignores it
+ * QueuePartition#needsAttention held up or discarded}. An older release ignores it
  */
 public record QueuesQuery(Optional<String> group, boolean suspectsOnly)
     implements Query<QueuesReport> {}

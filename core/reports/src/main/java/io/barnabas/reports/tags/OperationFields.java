@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 public final class OperationFields {
   private OperationFields() {}
 
-  public static DescribeClusterRequestData carrying(OperationRequest<?> request) {
+  public static DescribeClusterRequestData toDescribeClusterRequest(OperationRequest<?> request) {
     var carrier = new DescribeClusterRequestData();
     String name = OperationRequest.wireName(request.getClass());
     TaggedField.OPERATION_NAME.put(carrier, name.getBytes(StandardCharsets.UTF_8));

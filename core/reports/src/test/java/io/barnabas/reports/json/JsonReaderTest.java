@@ -185,8 +185,8 @@ class JsonReaderTest {
   @Test
   void aListIsShortenedByItsBytes() {
     List<String> all = List.of("ü", "b", "c");
-    assertThat(Json.fitting(all, 10)).containsExactly("ü", "b");
-    assertThat(Json.fitting(all, 9)).containsExactly("ü");
+    assertThat(Json.prefixThatFits(all, 10)).containsExactly("ü", "b");
+    assertThat(Json.prefixThatFits(all, 9)).containsExactly("ü");
   }
 
   private static String withLongsAsStrings(Object value) {

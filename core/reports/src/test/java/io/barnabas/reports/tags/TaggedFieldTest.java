@@ -73,7 +73,7 @@ class TaggedFieldTest {
 
   @Test
   void aLaterVersionHasANameThatOlderNodesDoNotKnow() {
-    var carrier = OperationFields.carrying(new NewerChange());
+    var carrier = OperationFields.toDescribeClusterRequest(new NewerChange());
 
     assertThat(OperationFields.name(carrier)).contains("Change/1");
   }

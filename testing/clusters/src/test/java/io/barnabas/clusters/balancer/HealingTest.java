@@ -101,7 +101,7 @@ class HealingTest {
           cluster.await(
               "it is over",
               SOON_MS,
-              () -> cluster.newest().balancer().marked(Mark.Kind.VOTER_LOST).isEmpty());
+              () -> cluster.newest().balancer().nodesMarked(Mark.Kind.VOTER_LOST).isEmpty());
           assertThat(voters(cluster, second)).containsExactlyInAnyOrder(first, second, 4);
         });
   }

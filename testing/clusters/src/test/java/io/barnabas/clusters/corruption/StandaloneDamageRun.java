@@ -141,7 +141,7 @@ final class StandaloneDamageRun extends DamageRun {
         client.call(
             ApiKeys.DESCRIBE_CLUSTER,
             2,
-            OperationFields.carrying(request),
+            OperationFields.toDescribeClusterRequest(request),
             DescribeClusterResponseData.class);
     assertThat(OperationFields.response(response, request).orElseThrow().partitions())
         .containsExactly(0);

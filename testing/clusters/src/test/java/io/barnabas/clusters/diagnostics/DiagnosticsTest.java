@@ -55,7 +55,7 @@ class DiagnosticsTest {
   private static final int SEGMENT_BYTES = 1 << 20;
 
   private static <R> R ask(TestClient client, Query<R> query) throws IOException {
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     DescribeClusterResponseData response =
         client.call(ApiKeys.DESCRIBE_CLUSTER, 2, request, DescribeClusterResponseData.class);
     assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);

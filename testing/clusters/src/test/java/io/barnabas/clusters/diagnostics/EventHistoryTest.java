@@ -100,7 +100,7 @@ class EventHistoryTest {
   }
 
   private static EventsReport ask(SimulatedCluster cluster, int node, EventsQuery query) {
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     try (TestClient client = cluster.client(node)) {
       DescribeClusterResponseData response =
           client.call(ApiKeys.DESCRIBE_CLUSTER, 2, request, DescribeClusterResponseData.class);
@@ -243,10 +243,10 @@ class EventHistoryTest {
         scene -> {
           scene.sleepMs(500);
           List<Event> followed = new ArrayList<>();
-          EventsReport page = ask(scene.cluster, 1, EventsQuery.latest(3).following(0));
+          EventsReport page = ask(scene.cluster, 1, EventsQuery.latest(3).afterCursor(0));
           followed.addAll(page.events());
           for (int turn = 0; page.more(); turn++) {
-            page = ask(scene.cluster, 1 + turn % 3, EventsQuery.latest(3).following(page.cursor()));
+            page = ask(scene.cluster, 1 + turn % 3, EventsQuery.latest(3).afterCursor(page.cursor()));
             followed.addAll(page.events());
           }
           assertThat(followed).hasSizeGreaterThan(6).isEqualTo(ask(scene.cluster, 1, ALL).events());

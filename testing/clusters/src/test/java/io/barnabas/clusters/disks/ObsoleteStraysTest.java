@@ -169,7 +169,7 @@ class ObsoleteStraysTest {
       int epoch = before.leaderEpoch() + PartitionImage.SKIPPED_EPOCHS;
       MetadataRecord skip =
           new MetadataRecord.LeadersChanged(
-              absence.topic(), List.of(before.inEpoch(0, epoch)), Causes.UNRECORDED);
+              absence.topic(), List.of(before.changeToLeaderEpoch(0, epoch)), Causes.UNRECORDED);
       SimulatedCluster cluster = absence.cluster();
       cluster
           .parts(cluster.controller())

@@ -207,7 +207,7 @@ public class RestoredClusterTest {
               client.call(
                   ApiKeys.DESCRIBE_CLUSTER,
                   2,
-                  OperationFields.carrying(SetAsideQuery.ALL),
+                  OperationFields.toDescribeClusterRequest(SetAsideQuery.ALL),
                   DescribeClusterResponseData.class);
           OperationFields.response(response, SetAsideQuery.ALL).orElseThrow().losses().stream()
               .flatMap(losses -> losses.newest().stream())

@@ -87,7 +87,7 @@ class LagBehindTransactionsTest {
 
   private static boolean trails(SimulatedCluster cluster, String group) {
     GroupQuery query = new GroupQuery(group);
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     var response =
         (DescribeClusterResponseData)
             ask(cluster, coordinator(cluster), ApiKeys.DESCRIBE_CLUSTER, 2, request);

@@ -162,7 +162,7 @@ class MirrorPromotionTest {
                       image
                           .topicByName(TOPIC)
                           .orElseThrow()
-                          .raisingEpochs(Cause.Type.MIRROR, (_, _) -> overtaking),
+                          .recordsToRaiseLeaderEpochs(Cause.Type.MIRROR, (_, _) -> overtaking),
                       true));
           write(pair.source(), 0, "a", "b");
           pair.commit(pair.source(), "readers", 2, overtaking);

@@ -434,7 +434,7 @@ class ForwardingTest {
         1,
         cluster -> {
           int leader = cluster.quorum.leader().orElseThrow();
-          var request = OperationFields.carrying(new Stamp());
+          var request = OperationFields.toDescribeClusterRequest(new Stamp());
 
           for (int node : List.of(cluster.other(), leader)) {
             DescribeClusterResponseData response =

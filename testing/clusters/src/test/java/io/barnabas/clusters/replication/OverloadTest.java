@@ -55,7 +55,7 @@ class OverloadTest {
         .parts(cluster.controller())
         .controller()
         .history()
-        .ofNodes()
+        .nodeEvents()
         .map(StoredEvent::event)
         .filter(event -> event.kind() == EventKind.BROKER_FENCED)
         .toList();

@@ -89,7 +89,7 @@ class RegistryFairnessTest {
           cluster.silence(ann.leader());
           var slow = new SchemaRequest("GET", "/subjects/orders/versions", "");
           for (TestClient each : crowd) {
-            each.send(ApiKeys.DESCRIBE_CLUSTER, 2, OperationFields.carrying(slow));
+            each.send(ApiKeys.DESCRIBE_CLUSTER, 2, OperationFields.toDescribeClusterRequest(slow));
           }
           cluster.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(50));
           try (TestClient admin = cluster.peer(node);
@@ -102,7 +102,7 @@ class RegistryFairnessTest {
   }
 
   private static Errors ask(TestClient client, OperationRequest<?> query) throws IOException {
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     return Errors.forCode(
         client
             .call(ApiKeys.DESCRIBE_CLUSTER, 2, request, DescribeClusterResponseData.class)

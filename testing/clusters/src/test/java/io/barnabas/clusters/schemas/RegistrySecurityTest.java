@@ -436,7 +436,7 @@ class RegistrySecurityTest {
         client.call(
             ApiKeys.DESCRIBE_CLUSTER,
             2,
-            OperationFields.carrying(request),
+            OperationFields.toDescribeClusterRequest(request),
             DescribeClusterResponseData.class),
         request);
   }

@@ -374,7 +374,7 @@ class TenantsTest {
         client.call(
             ApiKeys.DESCRIBE_CLUSTER,
             2,
-            OperationFields.carrying(query),
+            OperationFields.toDescribeClusterRequest(query),
             DescribeClusterResponseData.class);
     return OperationFields.response(response, query).orElseThrow().toString();
   }

@@ -10,7 +10,7 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.groups.Absence;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport.Course;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -101,16 +101,16 @@ final class AbsenceFindings {
   }
 
   private static boolean isLastCommitByOutsider(GroupEvidence evidence) {
-    return GroupEvent.isByOutsider(
+    return GroupEvent.isCommitByNonMember(
         lastCommitMs(evidence), evidence.events().reversed().stream().findFirst());
   }
 
   /** Consumers that assign their own partitions commit without being members. */
   private static boolean hasOutsiders(GroupEvidence evidence) {
-    boolean isRecent = evidence.nowMs() - lastCommitMs(evidence) < Patience.RARE_COMMIT_MS;
+    boolean isRecent = evidence.nowMs() - lastCommitMs(evidence) < GroupThresholds.RARE_COMMIT_MS;
     return isLastCommitByOutsider(evidence)
         && evidence.unread().stream()
-            .filter(it -> it.waitedMs() >= Patience.STUCK_MS)
+            .filter(it -> it.waitedMs() >= GroupThresholds.STUCK_MS)
             .allMatch(it -> it.is(Course.EXPECTED) || (isRecent && !it.is(Course.OVERDUE)));
   }
 

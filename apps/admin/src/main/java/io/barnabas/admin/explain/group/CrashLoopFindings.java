@@ -7,7 +7,7 @@ import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport.Course;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.reports.groups.Restarts;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +72,7 @@ final class CrashLoopFindings {
             .isPresent();
     return !mayBeNew
         && it.sinceMs() <= restarts.firstMs()
-        && evidence.nowMs() - it.sinceMs() >= Patience.STUCK_MS;
+        && evidence.nowMs() - it.sinceMs() >= GroupThresholds.STUCK_MS;
   }
 
   /** The partitions with a committed offset and unread records that the group is meant to read. */
@@ -103,7 +103,7 @@ final class CrashLoopFindings {
   /** The cases in which members come and go, and nothing shows whether they make progress. */
   static Optional<Unknown> unclear(GroupEvidence evidence) {
     return restarts(evidence)
-        .filter(it -> evidence.nowMs() - it.lastMs() < Patience.RARE_COMMIT_MS)
+        .filter(it -> evidence.nowMs() - it.lastMs() < GroupThresholds.RARE_COMMIT_MS)
         .flatMap(it -> doubt(evidence, it))
         .map(sentence -> new Unknown(Unknown.Reason.NO_HISTORY, sentence));
   }

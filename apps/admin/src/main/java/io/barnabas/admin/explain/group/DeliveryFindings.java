@@ -11,7 +11,7 @@ import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.clients.Refusal;
 import io.barnabas.reports.groups.GroupReport;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -134,7 +134,7 @@ final class DeliveryFindings {
 
   /** Some producers keep each transaction open for many seconds. */
   private static Severity ofTransaction(long openForMs) {
-    return openForMs < Patience.TRANSACTION_MS ? Severity.NOTE : Severity.WARNING;
+    return openForMs < GroupThresholds.TRANSACTION_MS ? Severity.NOTE : Severity.WARNING;
   }
 
   private static Finding held(TransactionSummary transaction) {
@@ -200,7 +200,7 @@ final class DeliveryFindings {
                       .formatted(Amounts.some(List.copyOf(missingTopics(group)))))
               // Kafka Streams subscribes to its own topics before it creates them.
               .as(
-                  evidence.nowMs() - evidence.changedMs() < Patience.REBALANCE_MS
+                  evidence.nowMs() - evidence.changedMs() < GroupThresholds.REBALANCE_MS
                       ? Severity.NOTE
                       : Severity.WARNING)
               .step("Check the names, or create the topics.", ShellCommand.of("topics list")));

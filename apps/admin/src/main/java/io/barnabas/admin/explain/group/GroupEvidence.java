@@ -5,7 +5,7 @@ import io.barnabas.admin.groups.GroupView;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -105,7 +105,7 @@ final class GroupEvidence {
   /** Whether the coordinator would have noticed that the group is too slow. */
   boolean hasTrend() {
     return !group.samples().isEmpty()
-        && nowMs - sampledSinceMs() >= Patience.TREND_MS
+        && nowMs - sampledSinceMs() >= GroupThresholds.TREND_MS
         && commits.values().stream()
             .flatMap(each -> each.backlog().stream())
             .allMatch(each -> each.course().isPresent());
@@ -144,7 +144,7 @@ final class GroupEvidence {
         && !own.isEmpty()
         && own.stream()
             .mapToLong(it -> Math.max(it.firstSeenMs(), OwnerFetch.lastFetchMs(it)))
-            .allMatch(lastMs -> nowMs - lastMs >= Patience.STUCK_MS);
+            .allMatch(lastMs -> nowMs - lastMs >= GroupThresholds.STUCK_MS);
   }
 
   /** Whether an open transaction keeps records of the partition from read_committed consumers. */

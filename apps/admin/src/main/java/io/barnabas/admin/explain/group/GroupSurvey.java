@@ -137,7 +137,7 @@ public final class GroupSurvey implements GroupJudge {
             || queues.byNode().values().stream().anyMatch(QueuesReport::truncated);
     for (QueuesReport report : queues.byNode().values()) {
       report.partitions().stream()
-          .filter(each -> each.needsLook(nowMs))
+          .filter(each -> each.needsAttention(nowMs))
           .sorted(SurveyFindings.FAILING_FIRST)
           .map(QueuePartition::group)
           .filter(isWanted)

@@ -3,7 +3,7 @@ package io.barnabas.admin.explain.group;
 import io.barnabas.admin.clients.ClientView;
 import io.barnabas.reports.clients.PartitionFetch;
 import io.barnabas.reports.clients.TopicTraffic;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -57,7 +57,7 @@ record OwnerFetch(PartitionFetch last, long clientFetchMs, boolean provesPoll) {
 
   /** Whether the client has long been silent, or got records here and never came back. */
   boolean hasStopped(long nowMs) {
-    return nowMs - (last.wasAtEnd() ? clientFetchMs : last.lastMs()) >= Patience.STUCK_MS;
+    return nowMs - (last.wasAtEnd() ? clientFetchMs : last.lastMs()) >= GroupThresholds.STUCK_MS;
   }
 
   /**

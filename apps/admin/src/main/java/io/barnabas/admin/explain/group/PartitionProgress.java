@@ -3,7 +3,7 @@ package io.barnabas.admin.explain.group;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.GroupReport.Course;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.util.Optional;
 
 /**
@@ -136,7 +136,7 @@ final class PartitionProgress {
 
   State state() {
     Reading reading = reading();
-    if (waitedMs() < Patience.STUCK_MS) {
+    if (waitedMs() < GroupThresholds.STUCK_MS) {
       return isLeftBehind(reading) && !mayWaitItsTurn() ? State.STUCK : State.FINE;
     }
     boolean isAlive = backlog.filter(Backlog::isAlive).isPresent();
@@ -151,7 +151,7 @@ final class PartitionProgress {
 
   /** A consumer that catches up works off what it has fetched, one partition after the other. */
   private boolean mayWaitItsTurn() {
-    return nowMs - ownersLastCommitMs() < Patience.LEFT_BEHIND_MS && evidence.isCatchingUp();
+    return nowMs - ownersLastCommitMs() < GroupThresholds.LEFT_BEHIND_MS && evidence.isCatchingUp();
   }
 
   /** A consumer may need minutes for what it has fetched. Its commits are then regular. */
@@ -164,7 +164,7 @@ final class PartitionProgress {
 
   /** librdkafka commits nothing for a partition in which it has started at the end. */
   private boolean commitsElsewhere() {
-    return !ownerCommits() && nowMs - ownersLastCommitMs() < Patience.STUCK_MS;
+    return !ownerCommits() && nowMs - ownersLastCommitMs() < GroupThresholds.STUCK_MS;
   }
 
   private long ownersLastCommitMs() {
@@ -173,7 +173,7 @@ final class PartitionProgress {
 
   /** It may commit after so many records, and so less often when fewer come. */
   private State whilePolling() {
-    return is(Course.OVERDUE) && waitedMs() >= Patience.RARE_COMMIT_MS ? State.STUCK : State.FINE;
+    return is(Course.OVERDUE) && waitedMs() >= GroupThresholds.RARE_COMMIT_MS ? State.STUCK : State.FINE;
   }
 
   private boolean ownerCommits() {
@@ -185,6 +185,6 @@ final class PartitionProgress {
     long fromMs = Math.max(sampledSinceMs(), evidence.changedMs());
     return (reading == Reading.STOPPED || reading == Reading.REPEATS)
         && partition.committed().isPresent()
-        && ownersLastCommitMs() - fromMs >= Patience.LEFT_BEHIND_MS;
+        && ownersLastCommitMs() - fromMs >= GroupThresholds.LEFT_BEHIND_MS;
   }
 }

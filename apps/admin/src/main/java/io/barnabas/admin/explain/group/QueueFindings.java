@@ -9,7 +9,7 @@ import io.barnabas.admin.groups.GroupWords;
 import io.barnabas.admin.queues.DeadLetterTopic;
 import io.barnabas.admin.queues.QueueView;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.reports.queues.QueuePartition;
 import java.util.List;
 import java.util.Optional;
@@ -175,7 +175,7 @@ final class QueueFindings {
     return partition.waiting() > partition.backingOff()
         && partition.inFlight() == 0
         && !isDelayed(partition)
-        && hasStood(partition, Patience.STUCK_MS)
+        && hasStood(partition, GroupThresholds.STUCK_MS)
         && !members.isEmpty()
         && members.stream().allMatch(evidence::hasStoppedFetching);
   }

@@ -12,7 +12,7 @@ import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.MemberName;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ final class RebalanceFindings {
   /** Repeated rebalances, or else the last removal of a member. */
   static Optional<Finding> history(String group, List<GroupEvent> events, long nowMs) {
     List<GroupEvent> recent =
-        events.stream().filter(it -> nowMs - it.timeMs() < Patience.FAILURES_MS).toList();
+        events.stream().filter(it -> nowMs - it.timeMs() < GroupThresholds.FAILURES_MS).toList();
     List<GroupEvent> timeouts = recent.stream().filter(it -> it.cause().isTimeout()).toList();
     List<GroupEvent> failures =
         Stream.concat(timeouts.stream(), repeatedLeaves(recent).stream())
@@ -39,7 +39,7 @@ final class RebalanceFindings {
             .toList();
     List<GroupEvent> rejoins = recent.stream().filter(RebalanceFindings::isRejoin).toList();
     long rebalances = recent.stream().filter(GroupEvent::startsRebalance).count();
-    if (failures.size() >= Patience.MIN_FAILURES && joinsBetween(recent, failures)) {
+    if (failures.size() >= GroupThresholds.MIN_FAILURES && joinsBetween(recent, failures)) {
       return Optional.of(repeated(group, rebalances, failures, nowMs));
     } else if (rejoins.size() >= MIN_REJOINS && rejoins.size() > 3 * rebalances / 4) {
       return Optional.of(repeated(group, rebalances, rejoins, nowMs));
@@ -117,7 +117,7 @@ final class RebalanceFindings {
     return Finding.of(
             GroupProblem.KEEPS_REBALANCING,
             "The group %s has rebalanced %s in the last %s minutes."
-                .formatted(group, Amounts.count(rebalances, "time"), Patience.FAILURES_MS / 60_000))
+                .formatted(group, Amounts.count(rebalances, "time"), GroupThresholds.FAILURES_MS / 60_000))
         .as(goesOn ? Severity.WARNING : Severity.NOTE)
         .since(firstMs)
         .because(habit(main))
@@ -202,7 +202,7 @@ final class RebalanceFindings {
                 GroupProblem.WAITING_FOR_MEMBER,
                 GroupWords.waitsFor(first, first.awaited().orElseThrow()))
             .as(
-                evidence.nowMs() - sinceMs < Patience.REBALANCE_MS
+                evidence.nowMs() - sinceMs < GroupThresholds.REBALANCE_MS
                     ? Severity.NOTE
                     : Severity.WARNING)
             .since(sinceMs)

@@ -7,7 +7,7 @@ import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.GroupWords;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.groups.GroupReport.Backlog;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -109,10 +109,10 @@ final class StuckFindings {
     }
     boolean hasOldRecords =
         evidence.unread().stream()
-            .filter(it -> possibleAgeMs(evidence, it.partition()) >= Patience.STUCK_MS)
+            .filter(it -> possibleAgeMs(evidence, it.partition()) >= GroupThresholds.STUCK_MS)
             .anyMatch(it -> !it.isSeenToKeepUp());
     if (hasOldRecords
-        && evidence.nowMs() - evidence.changedMs() >= Patience.STUCK_MS
+        && evidence.nowMs() - evidence.changedMs() >= GroupThresholds.STUCK_MS
         && !evidence.hasTrend()) {
       return List.of(
           new Unknown(
@@ -187,7 +187,7 @@ final class StuckFindings {
     boolean hasMoved =
         partition.committed().orElse(0) > backlog.offset()
             || (backlog.consumedPerSecond() > 0
-                && evidence.nowMs() - backlog.sinceMs() < Patience.STUCK_MS);
+                && evidence.nowMs() - backlog.sinceMs() < GroupThresholds.STUCK_MS);
     long writtenMs = evidence.nowMs() - partition.lagMs().orElse(0);
     boolean leftOldRecords =
         backlog.trails() || partition.lastCommitMs().orElse(0) - writtenMs >= BEHIND_MS;

@@ -89,7 +89,7 @@ final class ConfigAlteration {
   private List<MetadataRecord> alter(Change change) {
     checkOps(change.ops());
     ConfigTarget target = targets.find(change.resource());
-    Map<String, String> before = RemoteSegmentsTopic.visible(image.configsOf(change.resource()));
+    Map<String, String> before = RemoteSegmentsTopic.withoutHiddenSettings(image.configsOf(change.resource()));
     Map<String, String> after = new TreeMap<>(anew ? Map.of() : before);
     for (Op op : change.ops()) {
       apply(op, target, after);
@@ -102,7 +102,7 @@ final class ConfigAlteration {
           image, change.resource().name(), before, after, targets.topicDefaults());
       SchemaValidation.checkLevel(image, after);
       SchemasProtection.checkChange(image, change.resource().name(), before, after);
-      ReleaseLevels.removeNewer(image, after);
+      ReleaseLevels.removeSettingsAboveLevel(image, after);
     }
     List<MetadataRecord> changes = new ArrayList<>();
     for (String name : changed(before, after)) {

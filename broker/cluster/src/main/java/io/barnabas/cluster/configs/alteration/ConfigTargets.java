@@ -104,7 +104,7 @@ record ConfigTargets(
 
     @Override
     public String plain(String name, String value) {
-      return TopicSettings.plain(name, value);
+      return TopicSettings.canonicalValue(name, value);
     }
 
     @Override
@@ -193,7 +193,7 @@ record ConfigTargets(
 
     @Override
     public String plain(String name, String value) {
-      return GroupSettings.plain(name, value);
+      return GroupSettings.canonicalValue(name, value);
     }
 
     @Override
@@ -206,7 +206,7 @@ record ConfigTargets(
 
     @Override
     public String plain(String name, String value) {
-      return ClientMetricsSettings.plain(name, value);
+      return ClientMetricsSettings.canonicalValue(name, value);
     }
 
     @Override

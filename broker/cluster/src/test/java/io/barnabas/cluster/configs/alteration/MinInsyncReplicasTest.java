@@ -50,7 +50,7 @@ class MinInsyncReplicasTest {
     ClusterImage brokers = Images.ofBrokers(3);
     ClusterImage before =
         brokers
-            .apply(ClusterDefaults.ofBrokers(brokers))
+            .apply(ClusterDefaults.recordsForBrokerCount(brokers))
             .apply(
                 List.of(
                     new MetadataRecord.TopicCreated("words", id),
@@ -62,7 +62,7 @@ class MinInsyncReplicasTest {
   @Test
   void itCanBeChangedAndNotTakenAway() {
     ClusterImage brokers = Images.ofBrokers(3);
-    ClusterImage three = brokers.apply(ClusterDefaults.ofBrokers(brokers));
+    ClusterImage three = brokers.apply(ClusterDefaults.recordsForBrokerCount(brokers));
     assertThat(
             ClusterDefaults.minInsyncReplicas(
                 three.apply(alter(Optional.of("1")).decide(three, 0).records())))

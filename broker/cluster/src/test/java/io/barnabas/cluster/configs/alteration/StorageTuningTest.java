@@ -45,7 +45,7 @@ class StorageTuningTest {
         .allSatisfy(it -> assertThat(it.configsOf(TOPIC)).isEqualTo(Map.of("retention.ms", "5")));
     assertThat(afterEachRequest(3, given))
         .allSatisfy(it -> assertThat(it.configsOf(TOPIC)).isEqualTo(given))
-        .allSatisfy(it -> assertThat(ReleaseLevels.obstacleBelow(it, (short) 2)).isPresent());
+        .allSatisfy(it -> assertThat(ReleaseLevels.downgradeObstacle(it, (short) 2)).isPresent());
   }
 
   @Test

@@ -104,7 +104,7 @@ class TieredTopicsTest {
 
   @Test
   void theListOfSegmentsCannotInheritUncleanElections() {
-    assertThat(RemoteSegmentsTopic.isFit(Map.of("cleanup.policy", "compact"))).isFalse();
+    assertThat(RemoteSegmentsTopic.hasSafeSettings(Map.of("cleanup.policy", "compact"))).isFalse();
   }
 
   @Test

@@ -230,7 +230,7 @@ public final class BalancerFeature implements SimulatedFeature {
   /** Returns whether neither a pause nor a maintenance is left. */
   private boolean endHolds() {
     BalancerImage state = nodes.newest().balancer();
-    List<Integer> maintained = state.marked(Mark.Kind.MAINTENANCE);
+    List<Integer> maintained = state.nodesMarked(Mark.Kind.MAINTENANCE);
     maintained.forEach(
         id -> ask(simulation.operator(), new BalancerRequest.Maintenance(id, false)));
     if (state.isPaused()) {
@@ -306,7 +306,7 @@ public final class BalancerFeature implements SimulatedFeature {
       all.add("the quorum survives less than before: " + voters);
     }
     image.balancer().stall().ifPresent(cause -> all.add("it stalls: " + cause));
-    image.balancer().marked(Mark.Kind.FILLING).stream()
+    image.balancer().nodesMarked(Mark.Kind.FILLING).stream()
         .filter(nodes.ids()::contains)
         .forEach(id -> all.add("%s is being filled".formatted(id)));
     if (isEveryBrokerDue(image)) {

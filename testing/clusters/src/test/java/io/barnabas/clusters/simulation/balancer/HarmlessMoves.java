@@ -80,7 +80,7 @@ final class HarmlessMoves implements EventChecker.Listener {
       }
     }
     after.balancer().pinned().keySet().forEach(id -> seePin(before, after, id));
-    before.balancer().marked(Mark.Kind.FILLING).stream()
+    before.balancer().nodesMarked(Mark.Kind.FILLING).stream()
         .filter(id -> !after.balancer().has(Mark.Kind.FILLING, id))
         .forEach(onTrial::remove);
   }
@@ -94,7 +94,7 @@ final class HarmlessMoves implements EventChecker.Listener {
       String topic = after.topicById(id.topicId()).orElseThrow().name();
       after
           .partition(id.topicId(), id.partition())
-          .map(Reassignment::wanted)
+          .map(Reassignment::targetReplicas)
           .filter(it -> history.mayBePlaced(new TopicPartition(topic, id.partition()), it))
           .ifPresent(replicas -> placed.put(id, replicas));
     }
@@ -110,10 +110,10 @@ final class HarmlessMoves implements EventChecker.Listener {
     PartitionImage now = after.partition(id.topicId(), id.partition()).orElseThrow();
     Cause.Type type = event.cause().type();
     switch (type) {
-      case REASSIGNMENT_STARTED -> placed.put(id, Reassignment.wanted(now));
+      case REASSIGNMENT_STARTED -> placed.put(id, Reassignment.targetReplicas(now));
       case REASSIGNMENT_CANCELLED -> placed.remove(id);
       case REASSIGNMENT_COMPLETED -> {
-        if (!now.replicas().equals(Reassignment.wanted(was)) && isPinnedInPlace(after, id)) {
+        if (!now.replicas().equals(Reassignment.targetReplicas(was)) && isPinnedInPlace(after, id)) {
           // A request that adds no replica can be complete at once. Only its pin tells it from a
           // move that the balancer has turned to another target.
           placed.put(id, now.replicas());
@@ -134,7 +134,7 @@ final class HarmlessMoves implements EventChecker.Listener {
           TOO_FEW_REPLICAS -> {
         moves.merge(type, 1L, Long::sum);
         movedTopics.add(event.partition().topic());
-        checkStart(before, event, was.replicas(), Reassignment.wanted(now));
+        checkStart(before, event, was.replicas(), Reassignment.targetReplicas(now));
       }
       default -> {}
     }
@@ -162,7 +162,7 @@ final class HarmlessMoves implements EventChecker.Listener {
   private void checkPlan(ClusterImage image, PartitionId id, ManagedMove move) {
     String what = "%s %s, with the racks %s".formatted(id, move, racks(image));
     forbid(move.to().size() < move.from().size(), "a move lowers the replication factor", what);
-    if (move.isHealing() || move.isReturn()) {
+    if (move.isHealing() || move.isReturnToPin()) {
       return;
     }
     boolean hasRacks = image.brokers().values().stream().allMatch(it -> it.rack().isPresent());

@@ -74,7 +74,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
   }
 
   private static boolean isLossOf(Cause cause, int replica) {
-    return cause.isLoss() && cause.node() == replica;
+    return cause.canCostLeadershipOrIsr() && cause.node() == replica;
   }
 
   private static boolean isRemoval(Cause cause, int replica, Transition.State now) {

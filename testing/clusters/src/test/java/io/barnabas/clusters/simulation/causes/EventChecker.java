@@ -85,8 +85,8 @@ public final class EventChecker {
   private void check(MetadataSnapshot next) {
     List<ClusterEvent> events =
         Stream.concat(
-                next.history().ofNodes(),
-                next.history().ofPartitions(_ -> true, OptionalInt.empty()))
+                next.history().nodeEvents(),
+                next.history().partitionEvents(_ -> true, OptionalInt.empty()))
             .filter(each -> each.sequence() > last.history().lastSequence())
             .sorted(Comparator.comparingLong(StoredEvent::sequence))
             .map(StoredEvent::event)

@@ -43,7 +43,7 @@ record RegistryClient(Function<ApiMessage, Optional<DescribeClusterResponseData>
   Optional<SchemaResponse> send(String method, String path, String body) {
     SchemaRequest request = new SchemaRequest(method, path, body);
     return transport
-        .apply(OperationFields.carrying(request))
+        .apply(OperationFields.toDescribeClusterRequest(request))
         .flatMap(carrier -> OperationFields.response(carrier, request))
         .filter(response -> response.status() != 503);
   }

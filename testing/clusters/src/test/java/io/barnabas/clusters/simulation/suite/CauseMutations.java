@@ -18,13 +18,13 @@ final class CauseMutations {
         rule(
             "A crash is not recorded as a clean restart",
             "wrong cause: .* was restarted,",
-            Mutation.replaceBody(RegisterBroker.class, "restart", "return Cause.Type.RESTART;")),
+            Mutation.replaceBody(RegisterBroker.class, "restartCause", "return Cause.Type.RESTART;")),
         rule(
             "A replica that lost its leadership or left the ISR gets the cause that is true of it",
             "wrong cause: Partition",
             Mutation.replaceBody(
                 "metadata.partition.ChangeCauses",
-                "ofLoss",
+                "causeOfLoss",
                 "return Cause.of(Cause.Type.DISK_FULL, replica);")),
         rule(
             "Each change of a leader or an ISR has an event",

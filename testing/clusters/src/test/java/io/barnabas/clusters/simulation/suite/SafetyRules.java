@@ -295,7 +295,7 @@ final class SafetyRules {
     return Mutation.replace(
         "coordinator.runtime.PartitionCoordinator",
         "if (e instanceof KafkaStorageException)",
-        "end(); if (e instanceof KafkaStorageException)");
+        "stop(); if (e instanceof KafkaStorageException)");
   }
 
   private static Mutation coordinatorThatRemembersTooMuch() {

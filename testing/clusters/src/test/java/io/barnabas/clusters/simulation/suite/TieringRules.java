@@ -69,7 +69,7 @@ final class TieringRules {
         .and(
             Mutation.replace(
                 "tiering.backup.Restore",
-                "SkippedEpochsAndIds.ofProducers(Math.max(image.nextProducerId(), ofSource),"
+                "SkippedEpochsAndIds.skipProducerIdsRecord(Math.max(image.nextProducerId(), ofSource),"
                     + " nowMs)",
                 "new MetadataRecord.ProducerIdsAllocated("
                     + "Math.max(image.nextProducerId(), ofSource))"));

@@ -99,7 +99,7 @@ class CopiedDisksTest {
       return client.call(
           ApiKeys.DESCRIBE_CLUSTER,
           2,
-          OperationFields.carrying(request),
+          OperationFields.toDescribeClusterRequest(request),
           DescribeClusterResponseData.class);
     }
 
@@ -308,7 +308,7 @@ class CopiedDisksTest {
               .client()
               .ask(
                   controller % 3 + 1,
-                  OperationFields.carrying(claim),
+                  OperationFields.toDescribeClusterRequest(claim),
                   DescribeClusterResponseData.class);
 
           cluster.awaitUploaded();

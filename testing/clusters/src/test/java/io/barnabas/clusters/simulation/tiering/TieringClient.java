@@ -65,7 +65,7 @@ final class TieringClient {
   }
 
   <R> R query(int node, Query<R> query) {
-    var request = OperationFields.carrying(query);
+    var request = OperationFields.toDescribeClusterRequest(query);
     return run.awaitResult(
         "a report",
         () ->

@@ -131,7 +131,7 @@ class TieringPaceTest {
             cluster.await("a write", () -> cluster.producer().write(partition));
           }
           cluster.bucket().hold((method, prefix) -> method.equals("list") && prefix.isEmpty());
-          var slow = OperationFields.carrying(new RestoreQuery());
+          var slow = OperationFields.toDescribeClusterRequest(new RestoreQuery());
           for (int i = 0; i < REPORT_PLACES; i++) {
             new Client(cluster, "watcher").tell(coordinator, ApiKeys.DESCRIBE_CLUSTER, 2, slow);
           }

@@ -10,7 +10,7 @@ import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.clusters.simulation.tools.Tools;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.world.WorldThread;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -57,7 +57,7 @@ final class HungConsumer {
     simulation.await("a record waits", () -> producer.write(READ));
     long offset = producer.acknowledged().getFirst().offset();
     simulation.await("the consumer commits", () -> isAssigned && commit(offset));
-    verdicts.skip(3 * Patience.STUCK_MS);
+    verdicts.skip(3 * GroupThresholds.STUCK_MS);
     int first = coordinator();
     if (simulation.plan().has("its coordinator moves", 70)) {
       moveCoordinator();
@@ -65,7 +65,7 @@ final class HungConsumer {
     Explanation explanation = explain();
     if (explanation.isHealthy() && coordinator() == first) {
       // The coordinator took no sample in the skipped time, and its last one may show no lag.
-      simulation.sleep(3 * Patience.STUCK_MS);
+      simulation.sleep(3 * GroupThresholds.STUCK_MS);
       explanation = explain();
     }
     if (explanation.isHealthy()) {

@@ -4,7 +4,7 @@ package io.barnabas.reports.groups;
  * The time limits after which a group's behaviour counts as a problem. Coordinators select suspect
  * groups by the same limits that explanations use.
  */
-public final class Patience {
+public final class GroupThresholds {
   /**
    * Records that have waited for a commit for less than this are not a problem. It is twice the
    * commit interval of Kafka Streams.
@@ -58,5 +58,5 @@ public final class Patience {
    */
   public static final int MIN_FAILURES = 3;
 
-  private Patience() {}
+  private GroupThresholds() {}
 }
