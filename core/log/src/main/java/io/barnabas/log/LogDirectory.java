@@ -760,12 +760,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private void closeIdleFilesAndFreeSpace() throws IOException {
     services.openFiles().closeIdle();
     refreshFolderLists();
-    if (services.spaceGuard().isFull()) {
-      applyRetention(
-          logs.all().stream()
-              .filter(log -> log.parts().segments().state().hasDeletedRecords())
-              .toList(),
-          /* rollsForUpload= */ false);
+    List<PartitionLog> trimmed =
+        logs.all().stream()
+            .filter(log -> log.parts().segments().state().hasDeletedRecords())
+            .toList();
+    if (!trimmed.isEmpty() && services.spaceGuard().checkFull()) {
+      applyRetention(trimmed, /* rollsForUpload= */ false);
     }
     List<PartitionLog> due = new ArrayList<>();
     List<PartitionLog> tiered =

@@ -93,6 +93,14 @@ public final class DiskSpaceGuard {
     return full;
   }
 
+  /** As {@link #isFull}, but also notices a disk that has filled up since the last append. */
+  public boolean checkFull() {
+    if (!full) {
+      checkFreeSpace();
+    }
+    return full;
+  }
+
   /**
    * Checks the free space, and updates whether the disk counts as full. After a refusal, clients
    * may stop sending, so no append would notice new space. The housekeeper therefore repeats the
