@@ -35,19 +35,8 @@ class AdviceCoverageTest {
   /** The suggestions that no test follows, each with its reason. */
   private static final List<String> UNTESTED =
       List.of(
-          // These name a command, but leave its arguments to the operator.
-          "BalancerText: cluster remove-broker",
-          "ClusterAdvice: cluster add-controller",
-          "ClusterAdvice: cluster recover",
-          "ClusterAdvice: cluster remove-broker",
-          "ClusterAdvice: topics replicas",
-          "ClusterAdvice: topics trim",
-          "MirrorFindings: mirror update",
-          "SpeedFindings: quotas set",
-          "UsageFindings: strays",
           // RebootstrapClusterTest follows this advice with real processes.
-          "MetadataConflicts: cluster recover",
-          "MetadataConflicts: restore");
+          "MetadataConflicts: cluster recover", "MetadataConflicts: restore");
 
   @Test
   void eachSuggestedChangeIsFollowedByATest() throws Exception {
@@ -76,7 +65,8 @@ class AdviceCoverageTest {
         String command = name(root, words);
         assertThat(command).as("the command '%s' in %s", words, file).isNotEmpty();
         // The bare word is the prefix to which MirrorFindings adds a subcommand.
-        if (!ONLY_SHOWS.matcher(command).matches() && !command.equals("mirror")) {
+        boolean onlyShows = ONLY_SHOWS.matcher(command).matches() || words.endsWith(" --help");
+        if (!onlyShows && !command.equals("mirror")) {
           found.add(className(file) + ": " + command);
         }
       }

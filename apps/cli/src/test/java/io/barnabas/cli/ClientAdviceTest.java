@@ -98,6 +98,35 @@ class ClientAdviceTest {
     followAclAdvice("acls delete");
   }
 
+  /** Sends more than a small quota allows. Returns the longest throttle time of a response. */
+  private double throttleMsOfABurst() throws Exception {
+    try (var producer = producer(Map.of())) {
+      producer.send(new ProducerRecord<>("t", "x".repeat(30_000))).get();
+      return producer.metrics().entrySet().stream()
+          .filter(it -> it.getKey().name().equals("produce-throttle-time-max"))
+          .mapToDouble(it -> (Double) it.getValue().metricValue())
+          .findAny()
+          .orElseThrow();
+    }
+  }
+
+  @Test
+  @Follows(cause = "THROTTLED", command = "quotas set", in = "SpeedFindings")
+  void aQuotaThrottlesAProducer() throws Exception {
+    terminal.output("quotas set --client-id writer producer_byte_rate=10KiB");
+    assertThat(throttleMsOfABurst()).isPositive();
+    Advice advice = operator.sees(terminal, "client writer", ClientCause.THROTTLED);
+
+    assertThat(advice.follow("quotas list")).contains("writer", "producer_byte_rate");
+    advice.follow("quotas set", "--client-id", "writer", "producer_byte_rate=1GiB");
+
+    Terminal.Polling polling = new Terminal.Polling();
+    while (throttleMsOfABurst() > 0) {
+      polling.pause("the producer is no longer throttled");
+    }
+    advice.isNoWorse();
+  }
+
   @Test
   @Follows(cause = "HELD_BY_TRANSACTION", command = "transactions abort", in = "DeliveryFindings")
   @Follows(cause = "OPEN_TRANSACTION", command = "transactions abort", in = "ClientFindings")

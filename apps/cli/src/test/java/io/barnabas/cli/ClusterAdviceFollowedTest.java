@@ -72,6 +72,31 @@ class ClusterAdviceFollowedTest {
   }
 
   @Test
+  @Tag("soak")
+  @Follows(cause = "BALANCER_STALLED", command = REMOVE, in = "BalancerText")
+  @Follows(cause = "BROKER_FENCED", command = REMOVE, in = "ClusterAdvice")
+  void brokersThatAreTooManyForTheBalancerAreRemoved() throws Exception {
+    Map<String, String> settings =
+        Map.of("balancer.check.interval.ms", "1000", "balancer.heal.after.ms", "1000");
+    try (BrokerSet cluster = BrokerSet.start(directory, 5, settings)) {
+      Terminal terminal = withTopic(cluster, 3);
+      // The balancer would replace the first broker before the second has stopped.
+      terminal.output("cluster balance pause");
+      cluster.stop(4);
+      cluster.stop(5);
+      terminal.output("cluster balance resume");
+      Advice stalled = operator.sees(terminal, "cluster", BalancerCause.BALANCER_STALLED);
+      stalled.filling("NODE", 4).follow(REMOVE);
+      stalled.isResolved();
+
+      Advice fenced = operator.sees(terminal, "cluster", TopicCause.BROKER_FENCED);
+      fenced.ofStatus().filling("NODE", 5).follow(REMOVE);
+      fenced.isResolved();
+      isWellWithTheRecord(terminal);
+    }
+  }
+
+  @Test
   void withoutASpareBrokerTheAdviceIsAReplacementAndNeverFewerReplicas() throws Exception {
     try (BrokerSet cluster = start(3)) {
       Terminal terminal = withTopic(cluster, 3);
@@ -186,34 +211,29 @@ class ClusterAdviceFollowedTest {
     }
   }
 
-  private Terminal afterARestart(BrokerSet cluster) throws Exception {
-    Terminal terminal = cluster.terminal();
-    terminal.output("topics create t --partitions 12 --replicas 2");
-    cluster.stop(2);
-    cluster.start(2, Map.of());
-    terminal.await(0, "cluster status");
-    return terminal;
-  }
-
-  @Test
-  @Follows(cause = "LEADERS_ON_ONE_NODE", command = ELECT, in = "StabilityFindings")
-  void theLeadershipsAreSpreadAgain() throws Exception {
-    try (BrokerSet cluster = start(2)) {
-      Terminal terminal = afterARestart(cluster);
-      Advice advice = operator.sees(terminal, "cluster", ClusterCause.LEADERS_ON_ONE_NODE);
-      advice.follow(ELECT);
-      advice.isResolved();
-    }
-  }
-
   @Test
   @Follows(cause = "LEADER_SHUT_DOWN", command = ELECT, in = "LeaderFindings")
-  void thePreferredLeaderReturns() throws Exception {
+  @Follows(cause = "LEADERS_ON_ONE_NODE", command = ELECT, in = "StabilityFindings")
+  void thePreferredLeadersReturnAfterARestart() throws Exception {
     try (BrokerSet cluster = start(2)) {
-      Advice advice = operator.sees(afterARestart(cluster), "topic t", TopicCause.LEADER_SHUT_DOWN);
-      advice.follow(ELECT);
-      advice.isResolved();
+      Terminal terminal = cluster.terminal();
+      terminal.output("topics create t --partitions 12 --replicas 2");
+      restartBroker2(cluster);
+      Advice ofTopic = operator.sees(terminal, "topic t", TopicCause.LEADER_SHUT_DOWN);
+      ofTopic.follow(ELECT);
+      ofTopic.isResolved();
+
+      restartBroker2(cluster);
+      Advice ofCluster = operator.sees(terminal, "cluster", ClusterCause.LEADERS_ON_ONE_NODE);
+      ofCluster.follow(ELECT);
+      ofCluster.isResolved();
     }
+  }
+
+  private static void restartBroker2(BrokerSet cluster) throws Exception {
+    cluster.stop(2);
+    cluster.start(2, Map.of());
+    cluster.terminal().await(0, "cluster status");
   }
 
   @Test
@@ -265,24 +285,38 @@ class ClusterAdviceFollowedTest {
   }
 
   @Test
+  @Tag("soak")
   @Follows(cause = "NOT_A_VOTER", command = "cluster add-controller", in = "ClusterAdvice")
-  void aControllerWithoutAVoteBecomesAVoter() throws Exception {
+  @Follows(cause = "TOO_FEW_VOTERS", command = "cluster add-controller", in = "ClusterAdvice")
+  void controllersWithoutAVoteBecomeVoters() throws Exception {
     try (BrokerSet cluster = start(1)) {
-      cluster.start(
-          5,
-          Map.of(
-              "controller.quorum.voters",
-              "",
-              "controller.quorum.bootstrap.servers",
-              cluster.controllerAddress(),
-              "process.roles",
-              "controller",
-              "listeners",
-              "CONTROLLER://127.0.0.1:" + FreePorts.one()));
+      String second = "127.0.0.1:" + FreePorts.one();
+      String both = cluster.controllerAddress() + "," + second;
+      cluster.stop(0);
+      cluster.start(0, controller(cluster.controllerAddress(), both));
+      Advice missing = operator.sees(cluster.terminal(), "cluster", ClusterCause.TOO_FEW_VOTERS);
+      cluster.start(5, controller(second, both));
+      var _ = operator.sees(cluster.terminal(), "cluster", ClusterCause.NOT_A_VOTER);
+      missing.filling("NODE", 5).follow("cluster add-controller");
+      missing.isResolved();
+
+      cluster.start(6, controller("127.0.0.1:" + FreePorts.one(), both));
       Advice advice = operator.sees(cluster.terminal(), "cluster", ClusterCause.NOT_A_VOTER);
       advice.follow("cluster add-controller");
       advice.isResolved();
     }
+  }
+
+  private static Map<String, String> controller(String address, String bootstrapServers) {
+    return Map.of(
+        "controller.quorum.voters",
+        "",
+        "controller.quorum.bootstrap.servers",
+        bootstrapServers,
+        "process.roles",
+        "controller",
+        "listeners",
+        "CONTROLLER://" + address);
   }
 
   @Test

@@ -87,6 +87,26 @@ final class Operator implements AfterEachCallback {
       return finding;
     }
 
+    /** The advice of {@code cluster status} on the same problem, which has other words. */
+    Advice ofStatus() {
+      var steps = List.of(new Suggested(terminal.run("cluster status").output(), Optional.empty()));
+      return withSteps(steps);
+    }
+
+    /** The advice with a value in the place of a word such as {@code NODE}. */
+    Advice filling(String placeholder, Object value) {
+      return withSteps(
+          commands().stream()
+              .map(it -> PROGRAM + it.replace(placeholder, value.toString()))
+              .map(line -> new Suggested("", Optional.of(line)))
+              .toList());
+    }
+
+    private Advice withSteps(List<Suggested> steps) {
+      Found other = new Found(finding.cause(), finding.severity(), finding.what(), steps);
+      return new Advice(terminal, subject, other, before);
+    }
+
     /** The suggested commands without the program's name, also those within sentences. */
     List<String> commands() {
       return finding.steps().stream()

@@ -84,6 +84,28 @@ class TopicAdviceTest {
     }
   }
 
+  @Test
+  @Tag("soak")
+  @Follows(cause = "DISK_FULL", command = "topics trim", in = "ClusterAdvice")
+  void aTrimFreesAFullDisk() throws Exception {
+    FaultyWorld faults = new FaultyWorld();
+    Path data = directory.resolve("data");
+    try (ServedNode node = ServedNode.start(faults.world(), data, Map.of())) {
+      Terminal terminal = node.terminal();
+      terminal.output("topics create t -c segment.bytes=1048576 -c file.delete.delay.ms=0");
+      produce(terminal, "x".repeat(600_000), inMinutes(0));
+      produce(terminal, "y".repeat(600_000), inMinutes(0));
+      Path oldest = data.resolve("t-0").resolve("0".repeat(20) + ".log");
+      faults.replace("Disk.usableBytes", "", () -> Files.exists(oldest) ? 0L : 1L << 40);
+      Advice advice = operator.sees(terminal, "cluster", TopicCause.DISK_FULL);
+
+      advice.ofStatus().follow("topics trim", "t", "--before", "1", "--execute");
+
+      advice.isResolved();
+      produce(terminal, "accepted", inMinutes(0));
+    }
+  }
+
   /** Starts a node whose only replicas of t-0 and t-1 each have a corrupt record among three. */
   private ServedNode withCorruptRecords(Map<String, String> settings) throws Exception {
     try (ServedNode node = start("data")) {
@@ -144,10 +166,17 @@ class TopicAdviceTest {
   @Test
   @Follows(cause = "MIRROR_PAUSED", command = "mirror resume", in = "MirrorFindings")
   @Follows(cause = "MIRROR_COPYING", command = "mirror promote", in = "MirrorFindings")
-  void aMirrorIsResumedAndPromoted() throws Exception {
+  @Follows(cause = "MIRROR_TOPIC_NOT_COPIED", command = "mirror update", in = "MirrorFindings")
+  void aMirrorIsNarrowedResumedAndPromoted() throws Exception {
     try (ServedNode source = start("source");
         ServedNode target = start("target")) {
+      source.terminal().output("topics create taken");
+      target.terminal().output("topics create taken");
       Terminal terminal = mirroring(source, target);
+      Advice taken = operator.sees(terminal, "cluster", MirrorCause.MIRROR_TOPIC_NOT_COPIED);
+      taken.follow("mirror update", "m", "--topics", "t");
+      taken.isResolved();
+
       terminal.output("mirror pause m");
       Advice paused = operator.sees(terminal, "cluster", MirrorCause.MIRROR_PAUSED);
       paused.follow("mirror resume");

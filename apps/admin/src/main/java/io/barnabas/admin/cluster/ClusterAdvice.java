@@ -370,16 +370,17 @@ public final class ClusterAdvice {
     String named = single.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
     String more =
         single.size() > MOST_NAMED ? " and %s more".formatted(single.size() - MOST_NAMED) : "";
-    ShellCommand command = ShellCommand.of("topics replicas", single.getFirst(), USUAL_REPLICAS);
+    ShellCommand command =
+        ShellCommand.of("topics replicas", single.getFirst(), Math.min(brokers, USUAL_REPLICAS));
     return List.of(
         Finding.of(ClusterCause.SINGLE_REPLICA, "Some topics have only one replica.")
             .step(
-                "Give %s a second replica%s, with 'barnabas topics replicas': a single replica"
+                "Give %s a second replica%s: a single replica"
                         .formatted(
                             Amounts.count(single.size(), "topic"),
                             brokers < USUAL_REPLICAS ? "" : " and a third")
                     + " is lost with its disk (%s%s).".formatted(named, more)
-                    + (brokers < USUAL_REPLICAS ? "" : " Begin with '%s'.".formatted(command))));
+                    + " Begin with '%s'.".formatted(command)));
   }
 
   static String nodes(List<Member> members) {

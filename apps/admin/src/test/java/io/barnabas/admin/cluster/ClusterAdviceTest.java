@@ -384,7 +384,7 @@ class ClusterAdviceTest {
     assertThat(ClusterAdvice.of(view(quorum, topic("t", 2), first, second))).isEmpty();
     assertThat(ClusterAdvice.of(view(quorum, topic("t", 1), first, second)))
         .containsExactly(
-            "Give 1 topic a second replica, with 'barnabas topics replicas': a single replica"
-                + " is lost with its disk (t).");
+            "Give 1 topic a second replica: a single replica is lost with its disk (t)."
+                + " Begin with 'barnabas topics replicas t 2'.");
   }
 }
