@@ -111,7 +111,8 @@ final class MoveRules {
     if (isInformed) {
       earlier.add(move.from());
     }
-    boolean isNeeded = move.isHealing() || move.isReturnToPin() || move.to().size() > move.from().size();
+    boolean isNeeded =
+        move.isHealing() || move.isReturnToPin() || move.to().size() > move.from().size();
     for (int broker : move.added()) {
       assertThat(isNeeded ? null : movedAway.get(new Replica(id, broker)))
           .as("why the replica left that the last of these moves brings back: %s", journal)
@@ -140,7 +141,8 @@ final class MoveRules {
     if (!move.isHealing() && placed.containsKey(id)) {
       assertThat(move.to()).as("%s keeps an operator's placement", move).isEqualTo(placed.get(id));
     }
-    assertThat(move.isHealing() || move.isReturnToPin() || !image.balancer().pinned().containsKey(id))
+    assertThat(
+            move.isHealing() || move.isReturnToPin() || !image.balancer().pinned().containsKey(id))
         .as("%s keeps a pin", move)
         .isTrue();
   }

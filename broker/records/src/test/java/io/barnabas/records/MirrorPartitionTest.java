@@ -70,7 +70,8 @@ class MirrorPartitionTest {
 
   private static void enter(DataNode node, Replica replica, Phase phase, int epoch) {
     Uuid id = replica.id().topicId();
-    MirrorTopic topic = MirrorTopic.copying("m", "t", id).withPhase(phase, MirrorTopic.Promotion.NONE);
+    MirrorTopic topic =
+        MirrorTopic.copying("m", "t", id).withPhase(phase, MirrorTopic.Promotion.NONE);
     node.apply(
         List.of(
             MirrorChange.of(id, topic).record(),

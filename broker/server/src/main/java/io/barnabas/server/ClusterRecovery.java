@@ -138,7 +138,8 @@ public final class ClusterRecovery implements AutoCloseable {
                     + " has.")
                 .formatted(directory));
     DirectoryIdentity identity =
-        DirectoryIdentity.readAndCheck(world.disk(), directory, settings.nodeId(), settings.clusterId())
+        DirectoryIdentity.readAndCheck(
+                world.disk(), directory, settings.nodeId(), settings.clusterId())
             .filter(found -> found.clusterId().isPresent())
             .orElseThrow(() -> nothing);
     LostMajority quorum =

@@ -124,7 +124,8 @@ public final class Quorums implements QuorumFactory {
             identity.clusterId().orElseThrow(),
             SingleNodeQuorum.storedEntries(world, initial));
     if (settings.cluster().hasQuorum()) {
-      var plan = new ExistingData.Plan(image.digest(), StoredMetadata.initialStateForTakeover(image));
+      var plan =
+          new ExistingData.Plan(image.digest(), StoredMetadata.initialStateForTakeover(image));
       ExistingData data =
           existingData(world, settings, identity, false, Set.of()).withTakeoverPlan(plan);
       return openRaftQuorum(world, settings, identity, data, initial);

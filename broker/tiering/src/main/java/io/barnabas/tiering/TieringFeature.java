@@ -46,6 +46,7 @@ public final class TieringFeature implements Feature {
 
   /**
    * Creates the feature. Nothing is sent to the object store until it is started.
+   *
    * @param internalTopics finds an internal topic's definition by its name
    */
   public TieringFeature(

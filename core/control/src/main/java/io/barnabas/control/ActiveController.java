@@ -37,6 +37,7 @@ public final class ActiveController {
 
   /**
    * Creates a router for requests to the active controller.
+   *
    * @param peerListener the name of the inter-broker listener
    * @param peers the connections to other nodes
    * @param localHandler handles requests while this node leads the quorum
@@ -58,6 +59,7 @@ public final class ActiveController {
    * Returns where to send a request for the active controller: to the leader of the quorum, even
    * before that leader is active. The leader's controller queues the request or returns
    * NOT_CONTROLLER, also to its own node.
+   *
    * @param peerListener the name of the inter-broker listener
    */
   public static Destination destination(
@@ -76,10 +78,11 @@ public final class ActiveController {
 
   /**
    * Sends a request to the active controller, without retries.
+   *
    * @param timeoutMs the time limit for another node's response
    * @return the response. The future fails with a {@link NotSentException} if no active controller
-   * is known or the request was not sent, and with another {@link java.io.IOException} if the
-   * outcome is unknown
+   *     is known or the request was not sent, and with another {@link java.io.IOException} if the
+   *     outcome is unknown
    */
   public CompletableFuture<? extends ApiMessage> send(ApiMessage request, int timeoutMs) {
     ApiKeys api = ApiKeys.forId(request.apiKey());

@@ -123,8 +123,8 @@ final class CommittedState implements CommitListener {
   }
 
   /**
-   * Starts tracking an entry that is about to be proposed, so that {@link #proposalOutcome} reports its
-   * outcome.
+   * Starts tracking an entry that is about to be proposed, so that {@link #proposalOutcome} reports
+   * its outcome.
    */
   void trackProposal(long index, byte[] entry, List<MetadataRecord> records) {
     proposalOutcome = ProposalOutcome.OPEN;
@@ -148,7 +148,9 @@ final class CommittedState implements CommitListener {
         throw new IllegalStateException(
             "The snapshot of entry %s is of version %s".formatted(index, loaded.version()));
       }
-      expected.filter(one -> one.index <= index).ifPresent(one -> recordOutcome(ProposalOutcome.UNKNOWN));
+      expected
+          .filter(one -> one.index <= index)
+          .ifPresent(one -> recordOutcome(ProposalOutcome.UNKNOWN));
       history = decoded::history;
       publishImage(loaded);
     } catch (UnreadableMetadataException | IllegalStateException e) {
@@ -179,7 +181,8 @@ final class CommittedState implements CommitListener {
       }
       Optional<Expected> awaited = expected.filter(one -> one.index == index);
       Optional<Expected> own = awaited.filter(one -> takenIn && Arrays.equals(one.entry, entry));
-      awaited.ifPresent(_ -> recordOutcome(own.isPresent() ? ProposalOutcome.COMMITTED : ProposalOutcome.LOST));
+      awaited.ifPresent(
+          _ -> recordOutcome(own.isPresent() ? ProposalOutcome.COMMITTED : ProposalOutcome.LOST));
       if (takenIn) {
         List<MetadataRecord> records = own.map(one -> one.records).orElse(decoded.records());
         publishImage(changed, records, decoded.timeMs(), own.isPresent());

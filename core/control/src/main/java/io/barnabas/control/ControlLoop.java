@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  * after the other on the newest image, and proposes their metadata records to the quorum as one
  * entry. If there are no records, the quorum must instead confirm that the image is the newest. The
  * loop then notifies the listeners and responds to the requests.
+ *
  * <p>Only one entry is in flight, and the requests of a refused entry are decided again. The first
  * entry of each epoch names the new active controller. Any thread may call the methods, except
  * {@link #run}.
@@ -256,7 +257,8 @@ final class ControlLoop {
       return Optional.of(this::notifyListeners);
     } else if (!now.active() && !waiting.isEmpty()) {
       return Optional.of(() -> failQueuedRequests(request -> true, notActiveError()));
-    } else if (Stream.concat(waiting.all(), pendingRequests()).anyMatch(each -> each.isOverdue(nowNanos))) {
+    } else if (Stream.concat(waiting.all(), pendingRequests())
+        .anyMatch(each -> each.isOverdue(nowNanos))) {
       return Optional.of(() -> failOverdueRequests(nowNanos));
     }
     return switch (pending) {
@@ -384,7 +386,8 @@ final class ControlLoop {
         quorum
             .readIndex()
             .whenComplete((version, failure) -> {
-              asked.recordNewestVersion(version == null ? OptionalLong.empty() : OptionalLong.of(version));
+              asked.recordNewestVersion(
+                  version == null ? OptionalLong.empty() : OptionalLong.of(version));
               wake();
             });
   }
@@ -399,7 +402,8 @@ final class ControlLoop {
     CommittedState.ProposalOutcome fate = state.proposalOutcome();
     boolean hidden = fate == CommittedState.ProposalOutcome.UNKNOWN;
     boolean committed =
-        fate == CommittedState.ProposalOutcome.COMMITTED || (hidden && proposed.accepted().orElse(false));
+        fate == CommittedState.ProposalOutcome.COMMITTED
+            || (hidden && proposed.accepted().orElse(false));
     setPendingBatch(null);
     pauseIf(refusal != null);
     if (refusal instanceof NotAppendedException) {

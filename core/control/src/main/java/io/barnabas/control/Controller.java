@@ -95,7 +95,8 @@ public final class Controller implements AutoCloseable {
      *
      * @throws IOException if the node must not start with this metadata
      */
-    Function<ClusterImage, List<MetadataRecord>> prepareActivationRecords(ClusterImage replayed) throws IOException;
+    Function<ClusterImage, List<MetadataRecord>> prepareActivationRecords(ClusterImage replayed)
+        throws IOException;
   }
 
   /**

@@ -57,6 +57,7 @@ public final class ControllerEndpoints {
   /**
    * Returns the address at which another node sends requests to a broker, or empty if the broker is
    * not registered with that listener.
+   *
    * @param listener the name of the sending node's inter-broker listener
    */
   public static Optional<InetSocketAddress> ofBroker(
@@ -73,10 +74,12 @@ public final class ControllerEndpoints {
    * Returns the address of the active controller. It comes from the node's registration as a
    * controller, or else from its registration as a broker, which also has the listeners that the
    * controller does not use itself. The controller listener is the last resort.
+   *
    * @param node the ID of the active controller
    * @param listener the name of the inter-broker listener
    */
-  public static Optional<InetSocketAddress> activeControllerAddress(ClusterImage image, int node, String listener) {
+  public static Optional<InetSocketAddress> activeControllerAddress(
+      ClusterImage image, int node, String listener) {
     ControllerImage controller = image.controllers().get(node);
     return Optional.ofNullable(controller)
         .flatMap(registered -> address(registered.endpoints(), listener))

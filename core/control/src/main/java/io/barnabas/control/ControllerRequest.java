@@ -26,6 +26,7 @@ final class ControllerRequest<A> {
 
   /**
    * Creates a request that has no response yet.
+   *
    * @param queuedNanos the current time
    * @param deadlineNanos when the requester's time limit ends
    */

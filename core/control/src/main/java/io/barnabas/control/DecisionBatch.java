@@ -47,6 +47,7 @@ final class DecisionBatch {
 
   /**
    * Decides as many of the requests as fit into one metadata log entry, in order, and at least one.
+   *
    * @param maxBytes the size limit of all encoded metadata records together
    */
   static DecisionBatch decide(

@@ -74,6 +74,7 @@ final class ImageListeners {
   /**
    * Notifies the listeners of a changed image or leadership, and completes the futures that wait
    * for the image's version. Only one thread at a time may call this.
+   *
    * @param newLeadership evaluated after the listeners have the image
    */
   void notifyListeners(ClusterImage newImage, Supplier<Leadership> newLeadership) {

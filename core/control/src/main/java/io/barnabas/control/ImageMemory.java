@@ -113,9 +113,11 @@ final class ImageMemory {
 
   /**
    * Charges the growth that a client's change causes to the heap shares.
+   *
    * @throws PolicyViolationException if a heap share has no room for the change
    */
-  @SuppressWarnings("ReferenceEquality") // Comparing images by value would cost more than recounting them.
+  @SuppressWarnings(
+      "ReferenceEquality") // Comparing images by value would cost more than recounting them.
   void chargeGrowth(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     refusedAt.values().removeIf(image -> image != before);
     if (!before.activeController().equals(countedUnder)) {
@@ -138,7 +140,8 @@ final class ImageMemory {
    * partitions' heap share. That quarter is available even if the share is full, so that a full
    * cluster can still drain a broker. The balancer limits its own plans.
    */
-  private void checkMoveQueueSize(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
+  private void checkMoveQueueSize(
+      ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     long bytes = ImageBytes.ofMoves(after);
     long limit = heap.apply(PARTITIONS).maxBytes() / 4;
     if (bytes > Math.max(limit, ImageBytes.ofMoves(before))

@@ -13,12 +13,13 @@ import java.util.Locale;
 /**
  * One entry of the metadata log: metadata records, and the identity of the image on which they were
  * decided. No node applies the records to any other image.
+ *
  * @param epoch the epoch of the controller that decided the records
  * @param version the version of the image
  * @param digestFormat how the controller's release computes digests
  * @param digest the digest of the image
  * @param timeMs the time of the decision; stored from feature level {@link ReleaseLevels#HISTORY}
- * on, and read as 0 below it
+ *     on, and read as 0 below it
  */
 record MetadataEntry(
     int epoch,
@@ -60,6 +61,7 @@ record MetadataEntry(
 
   /**
    * Decodes an entry of the metadata log.
+   *
    * @throws UnreadableMetadataException if the bytes are not an entry, or come from a newer release
    */
   static MetadataEntry decode(byte[] bytes) {
@@ -105,8 +107,9 @@ record MetadataEntry(
   /**
    * Returns the image that results from applying this entry. An ignored entry changes only the
    * version.
+   *
    * @throws IllegalStateException if the entry was decided on another image; the message is for the
-   * operator
+   *     operator
    */
   ClusterImage applyTo(ClusterImage image) {
     boolean comparable = digestFormat == ClusterImage.DIGEST_FORMAT;

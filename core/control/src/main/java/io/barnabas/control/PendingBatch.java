@@ -9,6 +9,7 @@ import java.util.List;
 abstract sealed class PendingBatch permits PendingWrite, PendingRead {
   /**
    * A batch of requests that the controller has decided.
+   *
    * @param baseVersion the version of the image on which it was decided
    * @param epoch the quorum's epoch in which it was decided
    * @param requests the requests in order; empty for the entry that activates the controller

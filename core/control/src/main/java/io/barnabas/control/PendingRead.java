@@ -40,6 +40,8 @@ final class PendingRead extends PendingBatch {
    * the newest.
    */
   boolean isConfirmed() {
-    return recordNewestVersion.filter(each -> each.equals(OptionalLong.of(decided().baseVersion()))).isPresent();
+    return recordNewestVersion
+        .filter(each -> each.equals(OptionalLong.of(decided().baseVersion())))
+        .isPresent();
   }
 }

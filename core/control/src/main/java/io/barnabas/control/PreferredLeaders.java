@@ -71,6 +71,7 @@ public final class PreferredLeaders implements AutoCloseable {
 
   /**
    * Starts the thread that elects preferred leaders.
+   *
    * @param maxWait the upper limit of the time for which a partition must be unchanged first
    */
   public PreferredLeaders(World world, Controller controller, Duration maxWait) {

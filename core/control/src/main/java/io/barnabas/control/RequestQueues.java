@@ -69,8 +69,8 @@ final class RequestQueues {
   }
 
   /**
-   * Removes decided requests from the queues. They must be a prefix of the list that {@link #peekNextBatch}
-   * returned.
+   * Removes decided requests from the queues. They must be a prefix of the list that {@link
+   * #peekNextBatch} returned.
    */
   void remove(List<ControllerRequest<?>> decided) {
     decided.forEach(request -> queueFor(request.kind()).remove());

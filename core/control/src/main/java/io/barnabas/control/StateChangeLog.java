@@ -74,7 +74,8 @@ final class StateChangeLog implements CommittedState.EventListener {
 
   @Override
   public void onEvents(List<ClusterEvent> events, boolean isOwn) {
-    List<ClusterEvent> wanted = isOwn ? events : events.stream().filter(this::concernsThisNode).toList();
+    List<ClusterEvent> wanted =
+        isOwn ? events : events.stream().filter(this::concernsThisNode).toList();
     if (!wanted.isEmpty() && monitor.locked(() -> add(wanted))) {
       threads.startVirtual("barnabas-state-change-log", this::run);
     }

@@ -30,8 +30,9 @@ public final class StoredMetadata {
 
   /**
    * Replays a stopped node's metadata log, and returns the resulting image.
+   *
    * @throws IOException if the log is corrupt, or belongs to a newer release or another cluster;
-   * the message is for the operator
+   *     the message is for the operator
    */
   public static ClusterImage read(World world, String clusterId, StoredEntries stored)
       throws IOException {
@@ -50,6 +51,7 @@ public final class StoredMetadata {
   /**
    * Adds topics to the metadata of a stopped standalone node whose data directories contain their
    * partitions.
+   *
    * @param folder the folder of the metadata log; created if it is missing
    */
   public static void addRecoveredTopics(
@@ -84,8 +86,8 @@ public final class StoredMetadata {
    * unregistered in it and must register again: a standalone node records no registration in its
    * data directories, so a cluster would mistake them for old copies.
    */
-  public static InitialState initialStateFromStandaloneNode(World world, String clusterId, StoredEntries stored)
-      throws IOException {
+  public static InitialState initialStateFromStandaloneNode(
+      World world, String clusterId, StoredEntries stored) throws IOException {
     MetadataSnapshot replayed = replay(world, clusterId, stored);
     ClusterImage alone = replayed.image();
     // A standalone node begins an epoch at each start and writes an entry in it, so no epoch
@@ -126,6 +128,7 @@ public final class StoredMetadata {
    * Returns the initial state of a quorum that is re-bootstrapped from one node's metadata. That
    * metadata may lack the last entries, so epochs and producer IDs are raised above any that may be
    * in use.
+   *
    * @param givenUp the nodes that the operator has declared permanently lost
    * @param restored whether the metadata comes from a backup
    */

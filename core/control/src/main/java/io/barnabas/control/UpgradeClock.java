@@ -155,7 +155,8 @@ public final class UpgradeClock {
   public UpgradeProgress progress() {
     ClusterImage image = controller.image();
     String obstacle = isAtNewestLevel(image) ? "" : obstacle(image);
-    OptionalLong since = isAtNewestLevel(image) || !obstacle.isEmpty() ? OptionalLong.empty() : sinceNanos;
+    OptionalLong since =
+        isAtNewestLevel(image) || !obstacle.isEmpty() ? OptionalLong.empty() : sinceNanos;
     return new UpgradeProgress(
         Features.release(image),
         Features.newestRelease(),

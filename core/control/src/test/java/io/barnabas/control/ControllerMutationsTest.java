@@ -55,7 +55,10 @@ class ControllerMutationsTest {
         rule(
             "A change is answered only if it was committed",
             "were not committed together",
-            Mutation.replace(ControlLoop.class, "state.proposalOutcome()", "CommittedState.ProposalOutcome.COMMITTED")),
+            Mutation.replace(
+                ControlLoop.class,
+                "state.proposalOutcome()",
+                "CommittedState.ProposalOutcome.COMMITTED")),
         new SafetyRule(
             "An answer is as new as everything that was answered before",
             ReplacedControllerSimulationTest.class,

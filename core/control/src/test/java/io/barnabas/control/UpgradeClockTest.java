@@ -170,7 +170,8 @@ class UpgradeClockTest {
       controller.submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD))).join();
       pass(world, Duration.ofMinutes(3));
       assertThat(upgrade.progress())
-          .isEqualTo(waits("An operator has lowered the version, so it is not raised automatically."));
+          .isEqualTo(
+              waits("An operator has lowered the version, so it is not raised automatically."));
     });
   }
 

@@ -12,6 +12,7 @@ public final class ClientRegex {
   /**
    * Compiles a client's regular expression with RE2, so that a match takes time proportional to the
    * expression's size times the input's length.
+   *
    * @param field the name of the request's field, for the error message
    * @throws InvalidRegularExpression if the expression is invalid or too large
    */

@@ -5,9 +5,10 @@ import java.util.Optional;
 
 /**
  * The result of one step of a coordinator's state machine.
+ *
  * @param records the records to append to the internal topic, atomically
  * @param transaction the transaction in which the records are written, if any. They then take
- * effect only when {@link StateMachine#onTransactionEnded} commits it
+ *     effect only when {@link StateMachine#onTransactionEnded} commits it
  * @param state the state after the step. Replaying the records yields the same persistent part
  * @param effects the actions to perform in order, once the records are appended
  * @param <T> the type that identifies timers

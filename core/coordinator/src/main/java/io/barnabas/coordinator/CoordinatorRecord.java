@@ -6,6 +6,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * A record of a coordinator's internal topic.
+ *
  * @param key identifies a part of the coordinator's state
  * @param value the new value of that part; empty for a tombstone, which deletes it
  */

@@ -5,24 +5,28 @@ import java.util.function.Supplier;
 /**
  * An action that the runtime performs for a coordinator's decision, besides appending its records
  * and adopting the new state.
+ *
  * @param <T> the type that identifies the state machine's timers
  */
 public sealed interface Effect<T> {
   /**
    * Sends the response to the current command or an earlier one, once all decisions so far are
    * replicated.
+   *
    * @param waiter the number that identifies the command
    */
   record Response<T>(long waiter, Object response) implements Effect<T> {}
 
   /**
    * Sets a timer, replacing any running timer with the same identity.
+   *
    * @param delayMs the time from now until the timer expires; 0 or more
    */
   record SetTimer<T>(T timer, long delayMs) implements Effect<T> {}
 
   /**
    * Sets a timer, unless a timer with the same identity is already running.
+   *
    * @param delayMs the time from now until the timer expires; 0 or more
    */
   record StartTimer<T>(T timer, long delayMs) implements Effect<T> {}
@@ -44,6 +48,7 @@ public sealed interface Effect<T> {
 
   /**
    * Logs a line at INFO, once all decisions so far are replicated.
+   *
    * @param source the class whose logger is used
    */
   record Log<T>(Class<?> source, Supplier<String> line) implements Effect<T> {}

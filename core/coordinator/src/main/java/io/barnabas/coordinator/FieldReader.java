@@ -18,6 +18,7 @@ public final class FieldReader {
 
   /**
    * Creates a reader for a message of the given version.
+   *
    * @param compactFrom the first version of the message that uses the compact encoding
    */
   public FieldReader(ByteBuffer bytes, int version, int compactFrom) {

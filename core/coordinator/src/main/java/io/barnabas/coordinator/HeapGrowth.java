@@ -4,13 +4,14 @@ import java.util.Optional;
 
 /**
  * How much more heap a coordinator's state takes after a command.
+ *
  * @param bytes the growth; a command with zero or less is never refused
  * @param isNew whether the command adds a new name, such as a group or a transactional ID, to the
- * state
+ *     state
  * @param isRefusable false if the command must be accepted, so that its growth only counts against
- * later commands
+ *     later commands
  * @param name the group or transactional ID that grows, if it is subject to rationing when the heap
- * is nearly full
+ *     is nearly full
  */
 public record HeapGrowth(long bytes, boolean isNew, boolean isRefusable, Optional<String> name) {
   /** No growth. A command with this value is accepted however full the heap is. */

@@ -5,7 +5,8 @@ import java.util.Optional;
 
 /**
  * The transaction in which a coordinator's records are written.
+ *
  * @param guard present if the records may be the transaction's first in this partition. It proves
- * that the transaction coordinator has confirmed that the partition is part of the transaction
+ *     that the transaction coordinator has confirmed that the partition is part of the transaction
  */
 public record OpenTransaction(Producer producer, Optional<VerificationGuard> guard) {}

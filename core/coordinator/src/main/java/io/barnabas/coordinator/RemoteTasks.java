@@ -6,6 +6,7 @@ import java.util.Set;
  * Work on other nodes that a coordinator's state requires, such as writing the markers of a
  * transaction. The due tasks are derived from the state, so a new leader continues them, and a task
  * ends when the state no longer requires it.
+ *
  * @param <T> a task, as a value: equal tasks are the same work
  */
 public interface RemoteTasks<S, C, T> {
@@ -30,9 +31,10 @@ public interface RemoteTasks<S, C, T> {
    * Executes a task on its own thread. It may block on other nodes, but must end by itself. A task
    * that is still due afterwards is executed again after a pause. The partition's previous leader
    * may still be executing the same task.
+   *
    * @param leaderEpoch the leader epoch in which this node coordinates the partition
    * @return a command with the outcome, which is decided like a client's command and needs a
-   * response
+   *     response
    * @throws org.apache.kafka.common.errors.ApiException if the task fails and should be retried
    */
   C execute(T task, int leaderEpoch);

@@ -7,6 +7,7 @@ import java.util.Set;
  * The logic of a coordinator for one partition of an internal topic, as pure functions. A state has
  * a persistent part, which is rebuilt by replaying the records. It may also have a transient part,
  * such as the commands that wait for a response, which is lost when the leadership ends.
+ *
  * @param <S> the state, immutable
  * @param <C> the commands
  * @param <T> the type whose values identify timers
@@ -30,6 +31,7 @@ public interface StateMachine<S, C, T> {
    * Returns the state after a transaction commits or aborts. It is called both when the marker is
    * written and when it is replayed. Because the topic may be compacted, the committed record that
    * is last in the log must win for each key, not the record whose transaction ends last.
+   *
    * @param producer the transaction's producer; its epoch may be higher than that of the records
    */
   S onTransactionEnded(S state, Producer producer, boolean commits);
@@ -37,14 +39,16 @@ public interface StateMachine<S, C, T> {
   /**
    * Returns the first decision after all records are replayed, which mainly sets the timers. It
    * must have no records, because the log could refuse them.
+   *
    * @param image the cluster metadata, at least as new as any image with which the records were
-   * decided
+   *     decided
    */
   CoordinatorDecision<S, T> onLoaded(S state, ClusterImage image, long nowMs);
 
   /**
    * Decides a command. This decision or a later one must respond to it exactly once, with an {@link
    * Effect.Response}.
+   *
    * @param waiter a unique number that identifies the command
    * @param image the newest cluster metadata in which this node coordinates the partition
    * @param nowMs the wall-clock time

@@ -16,6 +16,7 @@ import org.pcollections.PMap;
 /**
  * An index of the ACLs by resource pattern and principal, so that an authorization reads only a few
  * of them. Immutable; a changed copy shares the unchanged parts.
+ *
  * @param rules the ACLs of each principal for each pattern
  * @param patterns the number of ACLs for each pattern
  * @param prefixLengths for each resource type, the number of prefixed ACLs by the prefix's length
@@ -37,7 +38,9 @@ public record AclIndex(
     PMap<Uuid, AclBinding> before = rules.get(key);
     PMap<Uuid, AclBinding> after = (before == null ? NONE : before).plus(id, rule);
     return new AclIndex(
-        rules.plus(key, after), withCountAdjusted(patterns, rule.pattern(), 1), adjustedPrefixLengths(rule, 1));
+        rules.plus(key, after),
+        withCountAdjusted(patterns, rule.pattern(), 1),
+        adjustedPrefixLengths(rule, 1));
   }
 
   AclIndex minus(Uuid id, AclBinding rule) {
@@ -56,7 +59,8 @@ public record AclIndex(
     return after == 0 ? counts.minus(key) : counts.plus(key, after);
   }
 
-  private PMap<ResourceType, PMap<Integer, Integer>> adjustedPrefixLengths(AclBinding rule, int by) {
+  private PMap<ResourceType, PMap<Integer, Integer>> adjustedPrefixLengths(
+      AclBinding rule, int by) {
     ResourcePattern pattern = rule.pattern();
     if (pattern.patternType() != PatternType.PREFIXED) {
       return prefixLengths;

@@ -119,6 +119,7 @@ public sealed interface BalancerChange {
 
   /**
    * Deserializes a balancer change that {@link #write} wrote.
+   *
    * @throws IllegalArgumentException if this release does not know its type
    */
   static BalancerChange read(RecordInput in) {

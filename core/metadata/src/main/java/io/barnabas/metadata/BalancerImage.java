@@ -14,11 +14,12 @@ import org.pcollections.TreePSet;
 /**
  * The balancer's part of the cluster metadata. It has everything that a new active controller needs
  * to continue the balancer's work, and that leaders need to throttle the copying.
+ *
  * @param queued the moves that have not begun
  * @param running the moves that have begun; a partition has at most one move, queued or running
  * @param pinned the partitions that an operator has placed. The balancer moves them only to replace
- * a lost replica, and back. The value is the operator's replicas if such a replacement has changed
- * them, and otherwise an empty list
+ *     a lost replica, and back. The value is the operator's replicas if such a replacement has
+ *     changed them, and otherwise an empty list
  * @param silentVoters the voters that do not respond, by node ID
  * @param stall why the balancer is not doing its remaining work; empty if nothing blocks it
  */
@@ -53,12 +54,14 @@ public record BalancerImage(
   /**
    * The period since which a voter has not responded. It has ended if the voter is registered with
    * another incarnation ID.
+   *
    * @param sinceMs in milliseconds since 1970-01-01 UTC
    */
   public record Silence(Uuid incarnation, long sinceMs) {}
 
   /**
    * A flag of the balancer on the cluster or on one node, such as "paused" or "in maintenance".
+   *
    * @param node the node's ID, or {@link Cause#NO_NODE} for the whole cluster
    */
   public record Mark(Kind kind, int node) implements Comparable<Mark> {

@@ -291,6 +291,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
 
   /**
    * Deserializes a cause that {@link #write} wrote.
+   *
    * @throws IllegalArgumentException if this release does not know its type
    */
   public static Cause read(RecordInput in) {

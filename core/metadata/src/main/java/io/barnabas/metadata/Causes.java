@@ -5,6 +5,7 @@ import java.util.List;
 /**
  * Why a partition changed. One change can have several causes, such as two brokers that are fenced
  * together.
+ *
  * @param general the cause of every part of the change that has no replica-specific cause
  * @param ofReplicas why individual replicas lost their leadership, left the ISR or joined it
  */

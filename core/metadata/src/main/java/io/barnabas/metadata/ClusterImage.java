@@ -13,16 +13,17 @@ import org.pcollections.PSet;
 /**
  * The whole cluster metadata at one version. Immutable, and cheap to change: a new image shares its
  * unchanged parts with the old one.
+ *
  * @param version the number of batches of metadata records that have been applied
  * @param deletedTopics the IDs of the last {@link #MAX_DELETED_TOPICS} deleted topics, the oldest
- * first. They tell a returning broker that it may delete its replicas of them
+ *     first. They tell a returning broker that it may delete its replicas of them
  * @param lastBrokerEpoch the highest epoch that any broker has had, so that no epoch is assigned
- * twice
+ *     twice
  * @param controllers the registered nodes that may become the active controller
  * @param activeController the controller that decided last
  * @param nextProducerId the first producer ID that has not been allocated
  * @param digest a hash of everything but the version. Equal content has equal digests on every node
- * and in every release, and different content collides with a probability of 2^-64
+ *     and in every release, and different content collides with a probability of 2^-64
  */
 public record ClusterImage(
     long version,
@@ -44,6 +45,7 @@ public record ClusterImage(
 
   /**
    * Identifies the active controller.
+   *
    * @param id its node ID; -1 before the first controller has become active
    * @param epoch the quorum's epoch in which it became active, which only grows
    */
@@ -120,8 +122,9 @@ public record ClusterImage(
   /**
    * Returns the image that results from applying a batch of metadata records. Its version is one
    * higher.
+   *
    * @throws IllegalStateException if a record refers to a topic, partition or broker that does not
-   * exist, or creates one that does
+   *     exist, or creates one that does
    */
   public ClusterImage apply(List<MetadataRecord> records) {
     ImageChange change = new ImageChange(this, digest);

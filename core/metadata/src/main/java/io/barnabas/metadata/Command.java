@@ -9,6 +9,7 @@ public interface Command<A> {
   /**
    * Decides this command on an image. It must have no side effects, because it is called again on a
    * newer image if the quorum does not commit the records.
+   *
    * @param nowMs milliseconds since 1970-01-01 UTC
    */
   Decision<A> decide(ClusterImage image, long nowMs);

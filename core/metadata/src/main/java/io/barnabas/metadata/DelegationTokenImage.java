@@ -7,6 +7,7 @@ import java.util.stream.Stream;
  * A delegation token as stored in the cluster metadata. The HMAC is not stored: each node computes
  * it from the token's ID and its secret key. User names have no "User:" prefix, and times are
  * milliseconds since 1970-01-01 UTC.
+ *
  * @param owner the user as which a client authenticates with the token
  * @param requester the user that asked for the token
  * @param renewers further users that may renew or expire the token

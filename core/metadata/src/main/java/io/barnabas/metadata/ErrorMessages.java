@@ -21,6 +21,7 @@ public final class ErrorMessages {
    * Returns an exception's message for a client, truncated if it is very long, since it may repeat
    * a client's text of any length. A storage error gets Kafka's generic text, because its details
    * name files.
+   *
    * @return null if the exception has no message
    */
   public static @Nullable String messageOf(ApiException reason) {

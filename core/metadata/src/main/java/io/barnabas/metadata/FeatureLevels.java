@@ -13,6 +13,7 @@ public final class FeatureLevels {
   /**
    * Checks that a node supports the levels of all features that the cluster uses. A feature that
    * the node does not list counts as supported only at level 0.
+   *
    * @param kind the kind of node, such as "broker", for the error message
    * @param ranges the levels that the node supports; if empty, nothing is checked
    * @throws UnsupportedVersionException with a message for the node's operator

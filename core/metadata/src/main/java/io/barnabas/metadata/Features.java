@@ -7,20 +7,25 @@ import java.util.Optional;
 
 /**
  * The features that this release supports, under Kafka's names, and their levels.
+ *
  * <p>Clients, tools and frameworks choose their behaviour by the levels that the cluster reports.
  * New clusters begin with the newest levels. Existing clusters raise them with UpdateFeatures once
  * all their nodes support them.
+ *
  * <p>{@code barnabas.version} determines which releases' nodes may be in the cluster. The first
  * release has level 0 and does not list the feature; this release has level 4. Metadata records,
  * files and records that older nodes cannot read are written only from the level of the release
  * that introduced them. An operator raises the level once no node needs to be downgraded, or the
  * cluster does so after a delay.
+ *
  * <p>{@code transaction.version} 2 gives each transaction its own producer epoch (KIP-890). Older
  * clients, and all clients at level 0, keep their epoch. A cluster gets it together with the level
  * of {@code barnabas.version} that allows transactions. The same holds for {@code streams.version}
  * 1, which enables groups of Kafka Streams' own protocol (KIP-1071).
+ *
  * <p>{@code share.version} 1 enables share groups (KIP-932), and 2 their dead letters (KIP-1191). A
  * cluster gets it together with level 2 of {@code barnabas.version}.
+ *
  * <p>{@code group.version} 1 enables groups of the consumer protocol (KIP-848), which are refused
  * at level 0. Every other feature has a single level that cannot be lowered, because nodes
  * implement nothing else: {@code metadata.version} 33 is that of Kafka 4.4, {@code
@@ -109,8 +114,9 @@ public final class Features {
   /**
    * Checks that this release supports all feature levels of the cluster, so that this node can be a
    * member.
+   *
    * @throws org.apache.kafka.common.errors.UnsupportedVersionException with a message for the
-   * operator
+   *     operator
    */
   public static void checkSupport(ClusterImage image) {
     FeatureLevels.checkSupport("node", image.features(), SUPPORTED);

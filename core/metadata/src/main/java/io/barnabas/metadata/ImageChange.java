@@ -32,6 +32,7 @@ final class ImageChange {
 
   /**
    * Starts a change of the given image.
+   *
    * @param digestBefore the digest of that image
    */
   ImageChange(ClusterImage before, long digestBefore) {
@@ -200,7 +201,8 @@ final class ImageChange {
   }
 
   private void register(MetadataRecord.ControllerImage controller) {
-    digest.replace(registrationRecord(controllers.get(controller.id())), registrationRecord(controller));
+    digest.replace(
+        registrationRecord(controllers.get(controller.id())), registrationRecord(controller));
     controllers = controllers.plus(controller.id(), controller);
   }
 

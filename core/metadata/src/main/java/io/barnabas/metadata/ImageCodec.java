@@ -34,8 +34,9 @@ public final class ImageCodec {
 
   /**
    * Deserializes the image in a snapshot.
+   *
    * @throws UnreadableMetadataException if the bytes are not an image, or contain a record that
-   * this release does not know
+   *     this release does not know
    */
   public static ClusterImage decode(byte[] bytes) {
     return RecordInput.readAll(bytes, "A metadata snapshot", ImageCodec::read);
@@ -113,7 +114,9 @@ public final class ImageCodec {
     new TreeMap<>(security.acls())
         .forEach((id, binding) -> records.add(new MetadataRecord.AclAdded(id, binding)));
     security.quotas().entrySet().stream()
-        .sorted(Comparator.comparing(entry -> new TreeMap<>(sortableEntityNames(entry.getKey())).toString()))
+        .sorted(
+            Comparator.comparing(
+                entry -> new TreeMap<>(sortableEntityNames(entry.getKey())).toString()))
         .forEach(entry ->
             new TreeMap<>(entry.getValue())
                 .forEach((key, value) ->

@@ -38,6 +38,7 @@ public final class ImageDigest {
   /**
    * Updates the digest for one changed object of the image. Each argument is the record that
    * represents the object in a snapshot.
+   *
    * @param before the object's old state; null if it did not exist
    * @param after the object's new state; null if it is removed
    */

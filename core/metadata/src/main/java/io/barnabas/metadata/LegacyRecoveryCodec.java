@@ -12,6 +12,7 @@ import org.apache.kafka.common.Uuid;
  * Translates replica health and the other recovery facts to and from the special values that
  * represent them below level 4 of {@code barnabas.version}. No other class of the metadata knows
  * these values.
+ *
  * <table>
  * <tr><th>fact<th>special value
  * <tr><td>CORRUPT or SUPERSEDED<td>the replica's directory is {@link #LOST}
@@ -21,6 +22,7 @@ import org.apache.kafka.common.Uuid;
  * <tr><td>ALL_REPLICAS<td>that flag, while the ISR equals the replicas
  * <tr><td>a new generation, or an unclean election<td>skipped leader epochs
  * </table>
+ *
  * <p>Crashed replicas have no special value, so they are not compared below that level.
  */
 public final class LegacyRecoveryCodec {
@@ -103,7 +105,8 @@ public final class LegacyRecoveryCodec {
             && !hasSkippedEpochs(state, 0)
         ? state
         : decode(
-            state.withRecoveryState(directories(state), List.of(), trust(state.trust().mayHaveOlderFiles())));
+            state.withRecoveryState(
+                directories(state), List.of(), trust(state.trust().mayHaveOlderFiles())));
   }
 
   /**
@@ -138,6 +141,7 @@ public final class LegacyRecoveryCodec {
    * cannot tell CORRUPT from SUPERSEDED, so after an unclean election the broker relies on what it
    * has reported itself. And when a controller of an earlier release elects a corrupt single
    * replica, it only clears the corruption, which means that the loss is accepted.
+   *
    * @param isOwnDamage whether the broker has itself found damage that explains the current state
    * @param wasMarked whether the broker has seen that damage recorded in the metadata
    */

@@ -5,12 +5,13 @@ import java.util.List;
 /**
  * A queued or running reassignment of one partition, which the active controller starts in its
  * turn, throttles, and tracks until it ends.
+ *
  * @param from the replicas for which it was planned; it does not start if the partition has others
  * @param to the target replicas, the preferred leader first
  * @param rank its position in its plan; lower ranks start first
  * @param bytes the amount of data that it was expected to copy
  * @param startedMs when it started, in milliseconds since 1970-01-01 UTC; {@link #QUEUED} until
- * then
+ *     then
  */
 public record ManagedMove(
     List<Integer> from,
@@ -27,10 +28,11 @@ public record ManagedMove(
 
   /**
    * The limits on the speed of a plan's moves.
+   *
    * @param bytesPerSecond the maximum rate at which a node sends or receives data for them, in
-   * addition to the partitions' write rate; 0 for no limit
+   *     addition to the partitions' write rate; 0 for no limit
    * @param atOnce how many moves may run in the cluster at once, as an operator has requested; 0
-   * for the balancer's own moves, which are limited per broker instead
+   *     for the balancer's own moves, which are limited per broker instead
    */
   public record Pace(long bytesPerSecond, int atOnce) {
     public Pace {

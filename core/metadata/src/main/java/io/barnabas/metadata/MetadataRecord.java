@@ -49,6 +49,7 @@ public sealed interface MetadataRecord {
   /**
    * Registers a broker, or replaces its registration because it has a new epoch or its data
    * directories have changed.
+   *
    * @param cause why the broker has a new epoch or is fenced
    */
   record BrokerRegistered(BrokerImage broker, Cause cause) implements MetadataRecord {
@@ -63,6 +64,7 @@ public sealed interface MetadataRecord {
 
   /**
    * Changes whether a broker is fenced, is in controlled shutdown, or has a hung disk.
+   *
    * @param epoch the broker's epoch, which does not change
    */
   record BrokerChanged(
@@ -89,6 +91,7 @@ public sealed interface MetadataRecord {
 
   /**
    * Records that a node has become the active controller.
+   *
    * @param epoch the quorum's epoch
    */
   record ControllerActivated(int id, int epoch) implements MetadataRecord {}
@@ -129,19 +132,20 @@ public sealed interface MetadataRecord {
 
   /**
    * A broker's registration and state in the cluster metadata.
+   *
    * @param epoch identifies the registration in requests; grows with each registration
    * @param incarnation a random ID that is new at each start of the broker
    * @param directories the IDs of its data directories
    * @param former the directories that it no longer has. While a replica's newest files are
-   * missing, this also includes the directories that may have older files
+   *     missing, this also includes the directories that may have older files
    * @param features the feature levels that it supports
    * @param fenced whether it is hidden from clients and leads no partition
    * @param inControlledShutdown whether it is handing over its leaderships to stop, or has done so
    * @param hangs whether it has a hung disk, so that it leads only partitions that no other broker
-   * can lead; never true while it is fenced
+   *     can lead; never true while it is fenced
    * @param cordoned its data directories that get no new replicas
    * @param full its directories without free space for more records. A replica there leads only if
-   * no other replica can
+   *     no other replica can
    */
   record BrokerImage(
       int id,
@@ -303,6 +307,7 @@ public sealed interface MetadataRecord {
 
   /**
    * The registration of a node that may become the active controller.
+   *
    * @param incarnation a random ID that is new at each start of the node
    * @param endpoints where other nodes send it requests
    */
@@ -334,6 +339,7 @@ public sealed interface MetadataRecord {
 
   /**
    * A data directory that a broker once had.
+   *
    * @param epoch the broker epoch of the last registration that included the directory
    */
   record FormerDirectory(Uuid id, long epoch) {}

@@ -10,7 +10,8 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A change of the mirrors' part of the cluster metadata, the {@link MirrorsImage}. Written from
- * feature level {@link ReleaseLevels#MIRRORS} on, or from a later level if it {@link #needsMirrorMemoryLevel}.
+ * feature level {@link ReleaseLevels#MIRRORS} on, or from a later level if it {@link
+ * #needsMirrorMemoryLevel}.
  */
 public sealed interface MirrorChange {
   /** Creates or updates a mirror's definition. An empty value deletes the mirror. */
@@ -108,6 +109,7 @@ public sealed interface MirrorChange {
 
   /**
    * Deserializes a mirror change that {@link #write} wrote.
+   *
    * @throws IllegalArgumentException if this release does not know its type
    */
   static MirrorChange read(RecordInput in) {

@@ -5,8 +5,9 @@ import java.util.Optional;
 
 /**
  * What the active controller has observed about a mirror's source.
+ *
  * @param sourceClusterId the source's cluster ID at the first contact. Nothing is copied from a
- * cluster with another ID
+ *     cluster with another ID
  * @param copiedQuotas hashes of the quotas that the mirror has set, and so may change or delete
  */
 public record MirrorStatus(
@@ -16,8 +17,9 @@ public record MirrorStatus(
   /**
    * A message for the operator about something that the mirror does not keep in sync with the
    * source.
+   *
    * @param subject the name of the topic, group or other item; empty if the note is about all items
-   * of its kind
+   *     of its kind
    */
   public record Note(Kind kind, String subject, String sentence) {}
 

@@ -2,9 +2,10 @@ package io.barnabas.metadata;
 
 /**
  * Why a mirror has stopped copying a partition.
+ *
  * @param offset the log end offset of the local copy; -1 if it is not known
  * @param sourceOffset depending on the reason, where the source diverges, its log start offset, or
- * a transaction's first offset; otherwise -1
+ *     a transaction's first offset; otherwise -1
  */
 public record MirrorStop(Reason reason, long offset, long sourceOffset) {
   /**

@@ -11,12 +11,13 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A topic that a mirror has created as a copy of a source topic.
+ *
  * @param sourceId the topic's ID at the source; zero if the source has no IDs. The local ID is the
- * same, unless an earlier copy has used it
+ *     same, unless an earlier copy has used it
  * @param stopped the partitions that are no longer copied, with the reasons
  * @param endOffsets the end offset of each partition when the topic became writable. Until then the
- * list holds flags: 0 for a partition that was empty at the source, and a negative number or no
- * entry for any other. A final -2 lets a planned promotion ignore missed tombstones
+ *     list holds flags: 0 for a partition that was empty at the source, and a negative number or no
+ *     entry for any other. A final -2 lets a planned promotion ignore missed tombstones
  * @param gaps by partition, the records that were skipped because the source had deleted them
  */
 public record MirrorTopic(
@@ -34,6 +35,7 @@ public record MirrorTopic(
   /**
    * The most recent range of a partition's offsets that a mirror's source deleted before they were
    * copied. The leader skips a gap only once it is in the metadata, so that no gap goes unreported.
+   *
    * @param startOffset the log end offset of the copy
    * @param endOffset the source's log start offset, which may have risen further before the skip
    * @param totalOffsets the size of this gap plus that of all earlier ones in the partition

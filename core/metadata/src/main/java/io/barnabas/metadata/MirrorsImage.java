@@ -17,10 +17,11 @@ import org.pcollections.TreePSet;
 
 /**
  * The mirrors' part of the cluster metadata.
+ *
  * @param topics the mirrored topics by their local IDs. A promoted topic stays until its mirror is
- * deleted, even if the topic is deleted
+ *     deleted, even if the topic is deleted
  * @param usedIds the source topic IDs that local copies have had. A second copy gets another ID,
- * because a broker that was down would mistake its old files for that copy's
+ *     because a broker that was down would mistake its old files for that copy's
  * @param groups the source groups by the name of the mirror and of the group
  */
 public record MirrorsImage(
@@ -36,10 +37,11 @@ public record MirrorsImage(
   /**
    * What a mirror remembers of one of its source's groups. It is stored in the metadata, so it
    * survives the loss of the source and of the active controller.
+   *
    * @param latest the offsets that were last read at the source. A reset to earlier offsets is
-   * refused
+   *     refused
    * @param complete the offsets at a time up to which all topics are copied. A forced promotion
-   * returns to them. Empty if the group had none then
+   *     returns to them. Empty if the group had none then
    * @param completeAtMs that time, by the active controller's wall clock
    * @param settings the settings that the mirror has set, and so may change or delete
    */
@@ -50,6 +52,7 @@ public record MirrorsImage(
     /**
      * A group's offset as it was committed at the source. Lists of offsets are sorted by {@link
      * #ORDER}.
+     *
      * @param topicId the ID of the local copy of the topic
      */
     public record Offset(

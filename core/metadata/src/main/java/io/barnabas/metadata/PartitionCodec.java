@@ -41,9 +41,10 @@ final class PartitionCodec {
 
   /**
    * Serializes the whole state of a partition.
+   *
    * @param isExplicit whether the layout ends with the replicas' health and the ISR trust. The
-   * fields before them are the same in all layouts, and use {@link LegacyRecoveryCodec}'s special
-   * values
+   *     fields before them are the same in all layouts, and use {@link LegacyRecoveryCodec}'s
+   *     special values
    */
   static void write(RecordOutput out, PartitionImage state, boolean isExplicit) {
     writeBrokers(out, state.replicas());
@@ -80,7 +81,8 @@ final class PartitionCodec {
                 List.of(),
                 LegacyRecoveryCodec.trust(in.bool())));
     return isExplicit
-        ? state.withRecoveryState(state.directories(), in.list(PartitionCodec::readReplica), readTrust(in))
+        ? state.withRecoveryState(
+            state.directories(), in.list(PartitionCodec::readReplica), readTrust(in))
         : state;
   }
 

@@ -10,21 +10,22 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The state of one partition in the cluster metadata.
+ *
  * @param replicas the assigned replicas, the preferred leader first, including those that are being
- * added or removed
+ *     added or removed
  * @param directories the data directory of each replica, in the same order; {@link #UNASSIGNED}
- * where it is not known, as for a replica that is not intact
+ *     where it is not known, as for a replica that is not intact
  * @param isr the in-sync replicas; never empty once the partition has had one
  * @param elr the eligible leader replicas (KIP-966), which are outside the ISR but known to have
- * all acknowledged records
+ *     all acknowledged records
  * @param lastKnownElr the last leader, kept while the ISR and the ELR are both gone
  * @param removingReplicas the replicas that a reassignment removes when it is complete
  * @param leader the leading broker, or {@link #NO_LEADER}
  * @param leaderEpoch grows with each change of the leader, and whenever the leader must discard
- * what it knows of its followers
+ *     what it knows of its followers
  * @param partitionEpoch grows with each change
  * @param replicaStates the health of the replicas whose health has ever changed, in the order of
- * the replicas
+ *     the replicas
  * @param trust how far an election may rely on the ISR and the ELR
  */
 public record PartitionImage(
@@ -123,7 +124,8 @@ public record PartitionImage(
   }
 
   /** Returns a copy of this partition with other directories, replica health and ISR trust. */
-  PartitionImage withRecoveryState(List<Uuid> newDirectories, List<ReplicaState> states, IsrTrust newTrust) {
+  PartitionImage withRecoveryState(
+      List<Uuid> newDirectories, List<ReplicaState> states, IsrTrust newTrust) {
     return new PartitionImage(
         replicas,
         newDirectories,

@@ -66,6 +66,7 @@ public final class RecordCodec {
 
   /**
    * Serializes a batch of metadata records.
+   *
    * @param level the level of {@code barnabas.version} whose nodes must be able to read the result
    * @throws IllegalStateException if nodes of that level do not know one of the records
    */
@@ -82,8 +83,9 @@ public final class RecordCodec {
 
   /**
    * Deserializes a batch of metadata records.
+   *
    * @throws UnreadableMetadataException if the bytes are not such a batch, or contain a record that
-   * this release does not know
+   *     this release does not know
    */
   public static List<MetadataRecord> decode(byte[] bytes) {
     return RecordInput.readAll(
@@ -119,8 +121,9 @@ public final class RecordCodec {
 
   /**
    * Writes the fields of a record.
+   *
    * @param layouts gives the layout to write for each kind; fields that were added in later layouts
-   * are omitted
+   *     are omitted
    * @return the number of the record's kind
    */
   private static int writeBody(RecordOutput body, MetadataRecord record, IntUnaryOperator layouts) {

@@ -24,8 +24,9 @@ public final class RecordInput {
 
   /**
    * Deserializes a value with {@code body}, which must consume all of the bytes.
+   *
    * @throws UnreadableMetadataException if the bytes are malformed, end too early or have a
-   * remainder
+   *     remainder
    */
   public static <T> T readAll(byte[] bytes, String what, Function<RecordInput, T> body) {
     RecordInput in = new RecordInput(bytes);

@@ -6,8 +6,9 @@ import java.util.List;
  * The table of which layout of each metadata record is written at each level of {@code
  * barnabas.version}. Nodes of an older release must be able to read everything that is written
  * while the cluster is at their level. All known layouts are read at any level.
+ *
  * @param newer the layouts that were added after the first release; a new kind of record is listed
- * with layout 0
+ *     with layout 0
  */
 record RecordLayouts(List<Since> newer) {
   /** The highest kind number that the first release knew. Its kinds are numbered from 1. */
@@ -47,8 +48,9 @@ record RecordLayouts(List<Since> newer) {
 
   /**
    * Returns the layout in which records of a kind are written at a feature level.
+   *
    * @throws IllegalStateException if nodes of that level do not know the kind; a command must not
-   * produce such records
+   *     produce such records
    */
   int layoutAtLevel(short level, int kind) {
     int layout = newest(kind, level);

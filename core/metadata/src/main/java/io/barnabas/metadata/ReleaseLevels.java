@@ -180,7 +180,8 @@ public final class ReleaseLevels {
    * Removes from a map of topic settings those that the cluster's feature level does not allow to
    * be stored yet.
    */
-  public static void removeSettingsAboveLevel(ClusterImage image, Map<String, String> topicSettings) {
+  public static void removeSettingsAboveLevel(
+      ClusterImage image, Map<String, String> topicSettings) {
     if (Features.release(image) < 1) {
       topicSettings.keySet().removeAll(TOPIC_SETTINGS);
     }

@@ -62,6 +62,7 @@ public final class RemoteSegmentsTopic {
   /**
    * Returns a topic's tiering generation: how often tiering was turned off for it. Remote segments
    * of earlier generations are obsolete.
+   *
    * @return empty if the topic is not tiered now
    */
   public static OptionalInt generation(ClusterImage image, Uuid topicId) {

@@ -11,6 +11,7 @@ import org.pcollections.PMap;
 
 /**
  * The security part of the cluster metadata: ACLs, quotas, SCRAM credentials and delegation tokens.
+ *
  * @param aclIndex the same ACLs, indexed for the authorizer
  * @param delegationTokens the tokens by ID; an expired token stays until the controller removes it
  * @param hadDelegationTokens whether the cluster has ever had a delegation token
@@ -149,6 +150,7 @@ public record SecurityImage(
 
     /**
      * Creates a credential from the values that were derived from the password.
+     *
      * @param iterations how often the password was hashed
      */
     public StoredScramCredential(byte[] salt, byte[] storedKey, byte[] serverKey, int iterations) {

@@ -18,9 +18,11 @@ public record TopicImage(String name, Uuid id, PMap<Integer, PartitionImage> par
   /**
    * Returns the records that raise the leader epochs of this topic's partitions without changing
    * their leaders.
+   *
    * @param least gives a partition's minimum new epoch from its number and its current epoch
    */
-  public List<MetadataRecord> recordsToRaiseLeaderEpochs(Cause.Type cause, IntBinaryOperator least) {
+  public List<MetadataRecord> recordsToRaiseLeaderEpochs(
+      Cause.Type cause, IntBinaryOperator least) {
     List<MetadataRecord.LeaderAndIsr> raised = new ArrayList<>();
     for (var each : new TreeMap<>(partitions).entrySet()) {
       int epoch = least.applyAsInt(each.getKey(), each.getValue().leaderEpoch());

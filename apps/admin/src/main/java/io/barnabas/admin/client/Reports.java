@@ -357,7 +357,9 @@ public final class Reports implements AutoCloseable {
     @Override
     public DescribeClusterRequest build(short version) {
       DescribeClusterRequestData request =
-          query.map(OperationFields::toDescribeClusterRequest).orElseGet(DescribeClusterRequestData::new);
+          query
+              .map(OperationFields::toDescribeClusterRequest)
+              .orElseGet(DescribeClusterRequestData::new);
       request.setIncludeFencedBrokers(version >= FIRST_VERSION_WITH_FENCED);
       return new DescribeClusterRequest(request, version);
     }

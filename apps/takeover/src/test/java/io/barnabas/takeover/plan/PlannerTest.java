@@ -39,7 +39,8 @@ class PlannerTest {
   void onlyReplicasWithAllRecordsMayLeadAtOnce() throws SettingsException {
     assertThat(planned(List.of(2), List.of(3), List.of()).isr()).containsExactly(2);
     assertThat(planned(List.of(), List.of(2, 3), List.of(3)).isr()).containsExactly(3);
-    assertThat(RestoredMetadata.isAwaitingComparison(planned(List.of(), List.of(2), List.of(3)))).isTrue();
+    assertThat(RestoredMetadata.isAwaitingComparison(planned(List.of(), List.of(2), List.of(3))))
+        .isTrue();
     assertThat(planned(ALL, List.of(), List.of()).leader()).isEqualTo(PartitionImage.NO_LEADER);
   }
 
@@ -49,7 +50,9 @@ class PlannerTest {
         plan(
             new PartitionImage(ALL, List.of(2), 2, 0, 0),
             Map.of("unclean.leader.election.enable", "true"));
-    assertThat(plan.image().partition(Uuid.ONE_UUID, 0)).get().matches(RestoredMetadata::isAwaitingComparison);
+    assertThat(plan.image().partition(Uuid.ONE_UUID, 0))
+        .get()
+        .matches(RestoredMetadata::isAwaitingComparison);
   }
 
   @Test

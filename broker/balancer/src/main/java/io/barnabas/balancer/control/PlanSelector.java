@@ -287,7 +287,8 @@ public record PlanSelector(
     PartitionImage now = image.partition(id.topicId(), id.partition()).orElseThrow();
     Optional<ManagedMove> requested =
         Optional.ofNullable(image.balancer().queued().get(id)).filter(ManagedMove::isRequested);
-    List<Integer> target = requested.map(ManagedMove::to).orElseGet(() -> Reassignment.targetReplicas(now));
+    List<Integer> target =
+        requested.map(ManagedMove::to).orElseGet(() -> Reassignment.targetReplicas(now));
     // A move that has made its copies, and still runs, waits for a replica that may be lost.
     boolean isStuck =
         isHealing

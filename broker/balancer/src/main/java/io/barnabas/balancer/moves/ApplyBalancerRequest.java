@@ -215,12 +215,16 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
     }
     List<MetadataRecord> records =
         new ArrayList<>(
-            image.balancer().recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, broker), isOn).toList());
+            image
+                .balancer()
+                .recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, broker), isOn)
+                .toList());
     if (isBroker && !records.isEmpty()) {
       ClusterImage marked = image.apply(records);
       records.addAll(
           isOn
-              ? new Elections(marked).changesAfterBrokerChange(broker, Causes.of(Cause.Type.MAINTENANCE, broker))
+              ? new Elections(marked)
+                  .changesAfterBrokerChange(broker, Causes.of(Cause.Type.MAINTENANCE, broker))
               : RestorePreferredLeaders.recordsForBroker(
                   marked, broker, Cause.of(Cause.Type.MAINTENANCE_ENDED, broker)));
     }

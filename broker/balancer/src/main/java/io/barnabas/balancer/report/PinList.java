@@ -48,7 +48,8 @@ public final class PinList {
   private static PinsReport.Pin pin(
       ClusterImage image, TopicImage topic, Map.Entry<PartitionId, List<Integer>> pin) {
     int number = pin.getKey().partition();
-    List<Integer> replicas = Reassignment.targetReplicas(image.partition(topic.id(), number).orElseThrow());
+    List<Integer> replicas =
+        Reassignment.targetReplicas(image.partition(topic.id(), number).orElseThrow());
     return new PinsReport.Pin(
         topic.name(), number, pin.getValue().isEmpty() ? replicas : pin.getValue(), replicas);
   }

@@ -180,7 +180,8 @@ public final class ConfigDescriber {
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     for (ConfigDef.ConfigKey key : sorted(ClientMetricsSettings.definitions())) {
       @Nullable String typed = own.get(key.name);
-      @Nullable String value = typed == null ? null : ClientMetricsSettings.canonicalValue(key.name, typed);
+      @Nullable String value =
+          typed == null ? null : ClientMetricsSettings.canonicalValue(key.name, typed);
       all.add(
           result(
                   key.name,

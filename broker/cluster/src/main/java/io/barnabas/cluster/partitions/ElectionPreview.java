@@ -123,7 +123,8 @@ record ElectionPreview(
     Optional<BrokerImage> running = image.broker(broker).filter(it -> !it.fenced());
     if (running.isEmpty()) {
       return State.NOT_RUNNING;
-    } else if (Elections.isDirectoryGone(partition.directoryOf(broker), running.get().directories())) {
+    } else if (Elections.isDirectoryGone(
+        partition.directoryOf(broker), running.get().directories())) {
       return State.DIRECTORY_GONE;
     }
     return partition.needsRepair(broker) ? State.CORRUPT : State.SILENT;

@@ -119,7 +119,9 @@ public final class GroupReporters {
         members,
         commits,
         samples(state, id, isVisible),
-        state.histories().of(id).events().stream().map(it -> it.withVisibleTopicsOnly(isVisible)).toList(),
+        state.histories().of(id).events().stream()
+            .map(it -> it.withVisibleTopicsOnly(isVisible))
+            .toList(),
         (allTopics.size() + allMembers.size() + allCommits.size())
             - (topics.size() + members.size() + commits.size()),
         lags.of(id).samples().stream().mapToLong(LagSample::timeMs).findFirst());

@@ -43,7 +43,9 @@ record LagSeries(
     // The clock may have been set back.
     all.removeIf(each -> each.timeMs() >= sample.timeMs());
     int count = all.size();
-    if (count >= 2 && sample.hasSameProgressAs(all.getLast()) && sample.hasSameProgressAs(all.get(count - 2))) {
+    if (count >= 2
+        && sample.hasSameProgressAs(all.getLast())
+        && sample.hasSameProgressAs(all.get(count - 2))) {
       // An idle group needs only the two ends of its pause.
       all.removeLast();
     } else if (count > NEWEST_SAMPLES) {

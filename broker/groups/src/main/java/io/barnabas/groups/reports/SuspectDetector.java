@@ -12,10 +12,10 @@ import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.GroupReport.Course;
+import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.reports.groups.LagTrend;
-import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.reports.groups.Restarts;
 import io.barnabas.reports.groups.SuspectsReport.Sign;
 import io.barnabas.reports.groups.SuspectsReport.Suspect;
@@ -208,7 +208,8 @@ final class SuspectDetector {
     return nowMs - changedMs >= GroupThresholds.STUCK_MS
         && (samples.isEmpty()
             || nowMs - samples.getLast().timeMs() >= STALE_MS
-            || (nowMs - samples.getFirst().timeMs() < GroupThresholds.STUCK_MS && !backlogs.isEmpty()));
+            || (nowMs - samples.getFirst().timeMs() < GroupThresholds.STUCK_MS
+                && !backlogs.isEmpty()));
   }
 
   private boolean waits() {

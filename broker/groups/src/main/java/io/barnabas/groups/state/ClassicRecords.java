@@ -92,7 +92,8 @@ public final class ClassicRecords {
 
   private static ClassicMember member(FieldReader in, int version, String protocol) {
     String id = in.string();
-    Optional<String> instanceId = version >= FIRST_WITH_INSTANCE ? in.nullableString() : Optional.empty();
+    Optional<String> instanceId =
+        version >= FIRST_WITH_INSTANCE ? in.nullableString() : Optional.empty();
     String clientId = in.string();
     String clientHost = in.string();
     int rebalanceTimeoutMs = version >= FIRST_WITH_REBALANCE_TIMEOUT ? in.int32() : -1;

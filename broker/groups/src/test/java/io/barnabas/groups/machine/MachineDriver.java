@@ -219,7 +219,8 @@ public final class MachineDriver {
 
   /** Ends a transaction. */
   public void end(long producerId, boolean commits) {
-    append(before -> machine.onTransactionEnded(before, new Producer(producerId, (short) 1), commits));
+    append(
+        before -> machine.onTransactionEnded(before, new Producer(producerId, (short) 1), commits));
   }
 
   /** Lets time pass, and timers run out in their order. */

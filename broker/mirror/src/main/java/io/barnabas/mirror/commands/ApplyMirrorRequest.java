@@ -82,7 +82,8 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
         image.mirrors().byName().size() < MAX_MIRRORS,
         "A cluster may have %s mirrors. Delete one first.".formatted(MAX_MIRRORS));
     return List.of(
-        definitionRecord(mirror), SkippedEpochsAndIds.skipProducerIdsRecord(image.nextProducerId(), nowMs));
+        definitionRecord(mirror),
+        SkippedEpochsAndIds.skipProducerIdsRecord(image.nextProducerId(), nowMs));
   }
 
   private static Mirror updated(Mirror old, MirrorRequest.Update update) {
@@ -223,7 +224,9 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
         .forEach((id, topic) -> {
           if (topic.isReadOnly() && topic.promotion() == Promotion.PLANNED) {
             MirrorTopic copying =
-                topic.withPhase(Phase.COPYING, Promotion.NONE).withOffsetChoice(OffsetChoice.DEFAULT);
+                topic
+                    .withPhase(Phase.COPYING, Promotion.NONE)
+                    .withOffsetChoice(OffsetChoice.DEFAULT);
             records.addAll(MirrorEpochs.changeAndRaiseEpochs(image, id, copying));
           }
         });

@@ -174,7 +174,8 @@ public record FollowTopics(
   private void copySettings(
       ClusterImage image, String topic, Map<String, String> copied, List<MetadataRecord> records) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    Map<String, String> before = RemoteSegmentsTopic.withoutHiddenSettings(image.configsOf(resource));
+    Map<String, String> before =
+        RemoteSegmentsTopic.withoutHiddenSettings(image.configsOf(resource));
     Map<String, String> wanted = new TreeMap<>(before);
     wanted.keySet().removeIf(name -> !MirrorRules.isClusterSpecific(name));
     wanted.putAll(copied);

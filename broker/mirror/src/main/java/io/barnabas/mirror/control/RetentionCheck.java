@@ -55,7 +55,8 @@ final class RetentionCheck {
 
   private static Optional<String> difference(String name, String there, String here) {
     return TopicSettings.refusal(name, there).isEmpty()
-            && TopicSettings.canonicalValue(name, there).equals(TopicSettings.canonicalValue(name, here))
+            && TopicSettings.canonicalValue(name, there)
+                .equals(TopicSettings.canonicalValue(name, here))
         ? Optional.empty()
         : Optional.of(
             "%s: %s is %s there, and %s here. Change the setting that conflicts with it."

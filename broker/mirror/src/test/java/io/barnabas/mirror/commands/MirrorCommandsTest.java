@@ -265,7 +265,9 @@ class MirrorCommandsTest {
   @Test
   void aCancelledPromotionIsNotCompletedByAStepThatWasPlannedBefore() {
     direct(new MirrorRequest.Promote("m", List.of("t"), false));
-    decide(new AdvancePromotion(image, Map.of(ID, topic().withPhase(Phase.SEALED, Promotion.PLANNED))));
+    decide(
+        new AdvancePromotion(
+            image, Map.of(ID, topic().withPhase(Phase.SEALED, Promotion.PLANNED))));
     var completion = new AdvancePromotion(image, Map.of(ID, topic().promotedAt(List.of(7L))));
     direct(new MirrorRequest.CancelPromotion("m"));
     assertThat(decide(completion)).isFalse();

@@ -136,7 +136,8 @@ class ShareStateMachineTest {
   void theStateOfADeletedTopicIsRemoved() {
     driver.expire();
     driver.image = ClusterImage.empty("c");
-    driver.apply(driver.machine.onTopicsDeleted(driver.states, Set.of(new NamedTopic("t", TOPIC)), 7));
+    driver.apply(
+        driver.machine.onTopicsDeleted(driver.states, Set.of(new NamedTopic("t", TOPIC)), 7));
     assertThat(driver.states.bytes()).isZero();
     assertThat(driver.submit(new Initialize(KEY, 2, 0)))
         .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);

@@ -182,7 +182,8 @@ final class Restore {
     long nowMs = node.world().clock().wallTimeMillis();
     target.commitMetadata(image ->
         List.of(
-            SkippedEpochsAndIds.skipProducerIdsRecord(Math.max(image.nextProducerId(), ofSource), nowMs)));
+            SkippedEpochsAndIds.skipProducerIdsRecord(
+                Math.max(image.nextProducerId(), ofSource), nowMs)));
     for (List<MetadataRecord> some :
         metadata.settingsAndRules().stream()
             .gather(Gatherers.windowFixed(RECORDS_PER_CHANGE))

@@ -53,7 +53,8 @@ public final class TransactionMachine
   }
 
   @Override
-  public TransactionsState onTransactionEnded(TransactionsState state, Producer producer, boolean commits) {
+  public TransactionsState onTransactionEnded(
+      TransactionsState state, Producer producer, boolean commits) {
     return state;
   }
 

@@ -13,9 +13,10 @@ import java.util.Set;
 /**
  * Describes what kinds of data a data directory contains. Finding this out changes and creates no
  * file.
+ *
  * @param folders the names of all folders, such as partitions, except those of the cluster metadata
  * @param hasMetadata whether the directory has cluster metadata, of a standalone node or a cluster;
- * an empty folder does not count
+ *     an empty folder does not count
  * @param isKafkas whether an Apache Kafka broker has used the directory, and no Barnabas node since
  */
 public record DirectoryContent(List<String> folders, boolean hasMetadata, boolean isKafkas) {

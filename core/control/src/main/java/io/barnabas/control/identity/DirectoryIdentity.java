@@ -19,11 +19,12 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
    * directory is assigned to this node, and to a new cluster if the settings name none. The
    * identity is durable when this method returns. Must run on a platform thread while the directory
    * is locked.
+   *
    * @param directory must exist
    * @param clusterId the cluster that the node must belong to, if the settings name one
    * @throws ForeignDirectoryException if the directory belongs to another node or cluster
    * @throws IOException if the directory has data but no identity, or if the disk fails; the
-   * message is for the operator
+   *     message is for the operator
    */
   public static DirectoryIdentity establish(
       World world, Path directory, int nodeId, Optional<String> clusterId)
@@ -44,14 +45,15 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
 
   /**
    * Returns the identity of a data directory, and writes one if the directory is empty, for a node
-   * that learns its cluster ID from other nodes. A new identity has no cluster ID; {@link #joinCluster} adds
-   * it later.
+   * that learns its cluster ID from other nodes. A new identity has no cluster ID; {@link
+   * #joinCluster} adds it later.
    */
   public static DirectoryIdentity establishMember(
       World world, Path directory, int nodeId, Optional<String> clusterId)
       throws IOException, ForeignDirectoryException {
     Optional<MetaProperties> found = findFsynced(world.disk(), directory, nodeId, clusterId);
-    return writeIfChanged(world, directory, nodeId, found, found.flatMap(MetaProperties::clusterId));
+    return writeIfChanged(
+        world, directory, nodeId, found, found.flatMap(MetaProperties::clusterId));
   }
 
   /**
@@ -124,7 +126,9 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
       Optional<String> cluster)
       throws IOException {
     Uuid id =
-        found.flatMap(MetaProperties::directoryId).orElseGet(() -> NewIds.generate(world.randomness()));
+        found
+            .flatMap(MetaProperties::directoryId)
+            .orElseGet(() -> NewIds.generate(world.randomness()));
     int format =
         Math.max(
             MetaProperties.PLAIN,
@@ -139,6 +143,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
   /**
    * Returns this identity with the given cluster ID, and writes the ID to meta.properties if the
    * identity had none yet.
+   *
    * @throws ForeignDirectoryException if the directory belongs to another cluster
    */
   public DirectoryIdentity joinCluster(Disk disk, Path directory, String cluster)

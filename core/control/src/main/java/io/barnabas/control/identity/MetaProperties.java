@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The content of Kafka's file {@code meta.properties}, extended by the directory's data format. A
  * release whose data this release cannot read must raise both the format and the file's version,
  * because the first releases ignore the format but refuse another version.
+ *
  * @param clusterId empty until the node has first reached its cluster
  * @param directoryId empty in files of old Kafka releases
  * @param format {@link #UNSTATED}, {@link #PLAIN} or {@link #JOURNALLED}
@@ -47,8 +48,9 @@ record MetaProperties(
 
   /**
    * Reads a data directory's meta.properties; empty if the file does not exist.
+   *
    * @throws IOException if the file is corrupt or of another version; the message is for the
-   * operator
+   *     operator
    */
   static Optional<MetaProperties> read(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(NAME);

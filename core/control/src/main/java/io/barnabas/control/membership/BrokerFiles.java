@@ -45,6 +45,7 @@ public interface BrokerFiles {
   /**
    * Durably records in the data directories that this broker process is about to register. Called
    * before its first registration.
+   *
    * @throws IOException if the files cannot be written
    */
   void beginRegistration(Uuid incarnation) throws IOException;
@@ -58,6 +59,7 @@ public interface BrokerFiles {
   /**
    * Durably records in the data directories that a broker with this epoch uses them from now on.
    * May block on the disk.
+   *
    * @throws IOException if the files cannot be written
    */
   void recordBrokerEpoch(long epoch) throws IOException;

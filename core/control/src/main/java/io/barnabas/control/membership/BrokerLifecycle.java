@@ -67,6 +67,7 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   /**
    * The state of a broker's disks, as reported in its heartbeats.
+   *
    * @param isHung whether a hung disk should keep the broker from leading partitions
    * @param fullDirectories the directories without free space for more records
    */
@@ -111,6 +112,7 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   /**
    * Starts the thread that registers this broker and sends its heartbeats.
+   *
    * @param settings the intervals and time limits
    * @param files what this broker's data directories record about earlier registrations
    * @param health called for each heartbeat; must not block
@@ -212,7 +214,8 @@ public final class BrokerLifecycle implements AutoCloseable {
     switch (error) {
       case NONE -> onRegistered(response.orElseThrow().brokerEpoch());
       case INCONSISTENT_CLUSTER_ID ->
-          onRegistrationRefused("this node belongs to cluster %s, and they do not".formatted(self.clusterId()));
+          onRegistrationRefused(
+              "this node belongs to cluster %s, and they do not".formatted(self.clusterId()));
       case UNSUPPORTED_VERSION ->
           onRegistrationRefused(
               "the cluster uses a feature level that this release does not support; start"
@@ -364,7 +367,8 @@ public final class BrokerLifecycle implements AutoCloseable {
     if (files.restored().hasMarkedDirectory()) {
       TaggedField.RESTORED.mark(report);
     }
-    Optional<BrokerHeartbeatResponseData> response = sendToController(report, BrokerHeartbeatResponseData.class);
+    Optional<BrokerHeartbeatResponseData> response =
+        sendToController(report, BrokerHeartbeatResponseData.class);
     Errors error = response.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);
     switch (error) {
       case NONE -> {

@@ -50,6 +50,7 @@ final class BrokerSession {
 
   /**
    * Begins a session for the broker registration with this epoch.
+   *
    * @param timeoutNanos the time without a heartbeat after which the session ends
    */
   BrokerSession(long epoch, long nowNanos, long timeoutNanos) {
@@ -120,6 +121,7 @@ final class BrokerSession {
 
   /**
    * Records a heartbeat, which renews the session for a full timeout.
+   *
    * @param by the ID of the heartbeat's connection; empty if the broker is this node
    */
   void recordHeartbeat(OptionalLong by, long nowNanos) {
@@ -188,8 +190,9 @@ final class BrokerSession {
   /**
    * Sets a new deadline after a failed attempt to fence the broker, so that the attempt is
    * repeated.
+   *
    * @return whether to log the failure. The first failures are not logged, because another
-   * controller may be taking over, and later ones only rarely
+   *     controller may be taking over, and later ones only rarely
    */
   boolean scheduleFencingRetry(long nanos) {
     deadlineNanos = nanos;

@@ -74,6 +74,7 @@ public final class BrokerSessions implements AutoCloseable {
 
   /**
    * Starts the thread that fences brokers whose sessions have ended.
+   *
    * @param sessionTimeoutMs the time without a heartbeat after which a broker is fenced
    */
   public BrokerSessions(
@@ -137,8 +138,9 @@ public final class BrokerSessions implements AutoCloseable {
             cause == Cause.Type.CONNECTION_LOST ? AFTER_DISCONNECT_MS : AFTER_ELECTION_MS,
             () -> monitor.locked(() -> sessionWithoutConnection(broker, epoch).isPresent()),
             () ->
-                monitor.update(
-                    () -> sessionWithoutConnection(broker, epoch).ifPresent(it -> it.endBy(endNanos, cause))));
+                monitor.update(() ->
+                    sessionWithoutConnection(broker, epoch)
+                        .ifPresent(it -> it.endBy(endNanos, cause))));
   }
 
   /**
@@ -169,6 +171,7 @@ public final class BrokerSessions implements AutoCloseable {
   /**
    * Records a broker's heartbeat, which begins or renews its session. Does nothing while this
    * controller is not active.
+   *
    * @param broker the broker's newest registration
    * @param connection the ID of the heartbeat's connection; empty if the broker is this node
    */
@@ -280,7 +283,8 @@ public final class BrokerSessions implements AutoCloseable {
       }
       long now = world.clock().nanoTime();
       long pauseNanos = pauseDetector.measurePauseNanos(now);
-      Map<Integer, BrokerSession> ended = monitor.locked(() -> removeEndedSessions(pauseNanos, now));
+      Map<Integer, BrokerSession> ended =
+          monitor.locked(() -> removeEndedSessions(pauseNanos, now));
       if (!ended.isEmpty()) {
         fence(ended);
       }
@@ -306,7 +310,8 @@ public final class BrokerSessions implements AutoCloseable {
       sessions.values().stream()
           .mapToLong(BrokerSession::deadlineNanos)
           .min()
-          .ifPresent(due -> monitor.awaitUntil(pauseDetector.planNextCheckNanos(world.clock().nanoTime(), due)));
+          .ifPresent(due ->
+              monitor.awaitUntil(pauseDetector.planNextCheckNanos(world.clock().nanoTime(), due)));
       return !closed;
     } finally {
       monitor.unlock();

@@ -27,6 +27,7 @@ final class ControllerResponses {
   /**
    * Sends a request to the active controller, and blocks until the response arrives or the time
    * limit ends.
+   *
    * @return empty if there is no response; {@link #failure} then has the reason
    */
   <A> Optional<A> await(

@@ -34,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Compares the logs of a partition whose leader candidates may have lost records in a crash, and
  * elects the replica that {@link LogComparison} chooses. Runs on the active controller.
+ *
  * <p>It elects as soon as all replicas or two candidates have reported their logs. Otherwise it
  * waits for a limited time after the first candidate's report, because the other candidates may be
  * permanently gone.
@@ -92,6 +93,7 @@ public final class CrashElection implements AutoCloseable {
 
   /**
    * Starts the thread that compares logs and elects leaders after crashes.
+   *
    * @param waitMs how long to wait for a second candidate's report after the first
    */
   public CrashElection(
@@ -133,7 +135,8 @@ public final class CrashElection implements AutoCloseable {
    * Starts a comparison for each partition of the new image that needs one, and drops the
    * comparisons that are obsolete. Only topics that have changed are searched.
    */
-  @SuppressWarnings("ReferenceEquality") // An unchanged topic is the same object in successive images.
+  @SuppressWarnings(
+      "ReferenceEquality") // An unchanged topic is the same object in successive images.
   private void updateComparisons(ClusterImage next) {
     comparisons
         .values()
@@ -287,8 +290,10 @@ public final class CrashElection implements AutoCloseable {
     boolean isTimeUp = now - comparison.firstReportNanos.orElse(now) >= limitNanos;
     boolean isMirrored = image.mirrors().topic(partition.topic().id()).isPresent();
     List<AlterPartition.Member> newest =
-        LogComparison.leadersAfterCrash(state, logs, awaited.isEmpty(), isTimeUp, isMirrored).stream()
-            .map(broker -> new AlterPartition.Member(broker, unfencedBroker(broker).orElseThrow().epoch()))
+        LogComparison.leadersAfterCrash(state, logs, awaited.isEmpty(), isTimeUp, isMirrored)
+            .stream()
+            .map(broker ->
+                new AlterPartition.Member(broker, unfencedBroker(broker).orElseThrow().epoch()))
             .toList();
     return newest.isEmpty()
         ? Optional.empty()

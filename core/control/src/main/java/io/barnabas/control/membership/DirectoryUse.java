@@ -5,10 +5,11 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * What one data directory records about its broker's registrations.
+ *
  * @param epoch the broker epoch of the last registration that used the directory; -1 if there is
- * none
+ *     none
  * @param begun the incarnation IDs of the processes that have begun to register since then, without
- * recording an epoch
+ *     recording an epoch
  */
 public record DirectoryUse(long epoch, Set<Uuid> begun) {
   public DirectoryUse {

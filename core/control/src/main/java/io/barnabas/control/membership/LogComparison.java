@@ -43,6 +43,7 @@ public final class LogComparison {
   /**
    * Returns the replicas that may lead a partition whose logs are compared after a crash, or an
    * empty list if none may yet.
+   *
    * @param haveAllReported whether every replica that may still have records has reported
    * @param isTimeUp whether the wait for further reports is over
    * @param isMirrored whether the log has the leader epochs of another cluster
@@ -112,7 +113,8 @@ public final class LogComparison {
         longEnough.stream()
             .filter(broker -> log(logs, broker).highWatermark() >= proved.orElseThrow())
             .toList();
-    return withNewestRecord(committed.isEmpty() && haveAllReported ? longEnough : committed, logs).stream()
+    return withNewestRecord(committed.isEmpty() && haveAllReported ? longEnough : committed, logs)
+        .stream()
         .limit(1)
         .toList();
   }

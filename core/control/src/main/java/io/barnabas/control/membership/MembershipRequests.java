@@ -166,7 +166,9 @@ public final class MembershipRequests {
     }
     Optional<MetadataRecord.BrokerImage> before = image.broker(request.brokerId());
     RegisterBroker.Files files =
-        before.map(known -> classifyFiles(request, known)).orElseGet(() -> classifyFilesOfUnregisteredBroker(request));
+        before
+            .map(known -> classifyFiles(request, known))
+            .orElseGet(() -> classifyFilesOfUnregisteredBroker(request));
     return new RegisterBroker(
         new RegisterBroker.Identity(
             request.brokerId(),
@@ -179,13 +181,16 @@ public final class MembershipRequests {
                     range(each.name(), each.minSupportedVersion(), each.maxSupportedVersion()))
                 .toList()),
         new RegisterBroker.StorageReport(
-            files, oldDirectories(request, before, files), MembershipFields.unflushedTopics(request)),
+            files,
+            oldDirectories(request, before, files),
+            MembershipFields.unflushedTopics(request)),
         new RegisterBroker.Mode(
             sessions.brokersWithoutHeartbeat(),
             before
                 .filter(known -> sessions.isAlive(known.id(), known.epoch()))
                 .filter(known ->
-                    !isSuccessor(request, known) || !sessions.isPresumedGone(known.id(), known.epoch()))
+                    !isSuccessor(request, known)
+                        || !sessions.isPresumedGone(known.id(), known.epoch()))
                 .isPresent(),
             false));
   }
@@ -292,7 +297,8 @@ public final class MembershipRequests {
    * used before count as old, because partitions may rely on records from an earlier registration
    * that they lack.
    */
-  private static RegisterBroker.Files classifyFilesOfUnregisteredBroker(BrokerRegistrationRequestData request) {
+  private static RegisterBroker.Files classifyFilesOfUnregisteredBroker(
+      BrokerRegistrationRequestData request) {
     return MembershipFields.usedEpoch(request).orElse(UNUSED) == UNUSED
         ? RegisterBroker.Files.CRASHED
         : RegisterBroker.Files.OLD;

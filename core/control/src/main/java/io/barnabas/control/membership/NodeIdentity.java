@@ -12,6 +12,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A node's description of itself, which it sends when it registers as a broker or controller.
+ *
  * @param incarnation a random ID that is new at each start of the process
  * @param endpoints the addresses for clients and other nodes
  * @param peerListener the name of the inter-broker listener

@@ -26,7 +26,10 @@ final class PauseDetector {
    * pause is detected.
    */
   long planNextCheckNanos(long nowNanos, long dueNanos) {
-    plannedCheckNanos = dueNanos - nowNanos < MAX_CHECK_INTERVAL_NANOS ? dueNanos : nowNanos + MAX_CHECK_INTERVAL_NANOS;
+    plannedCheckNanos =
+        dueNanos - nowNanos < MAX_CHECK_INTERVAL_NANOS
+            ? dueNanos
+            : nowNanos + MAX_CHECK_INTERVAL_NANOS;
     return plannedCheckNanos;
   }
 

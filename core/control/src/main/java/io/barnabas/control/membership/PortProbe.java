@@ -31,6 +31,7 @@ record PortProbe(World world) {
   /**
    * In the background, connects to the address after each of the pauses, and runs the callback at
    * the first refused connection.
+   *
    * @param isNeeded checked after each pause; the connection attempt is skipped if it returns false
    */
   void findRefusal(

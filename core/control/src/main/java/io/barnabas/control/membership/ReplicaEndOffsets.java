@@ -78,7 +78,10 @@ public final class ReplicaEndOffsets {
     /** Whether a broker has reported a log that can lead without a repair. */
     boolean isUsable(Map<Integer, ReplicaLog> logs, int broker) {
       ReplicaLog log = logs.get(broker);
-      return log != null && !log.isDamaged() && !state.needsRepair(broker) && hasReportedLastEpoch(logs, broker);
+      return log != null
+          && !log.isDamaged()
+          && !state.needsRepair(broker)
+          && hasReportedLastEpoch(logs, broker);
     }
   }
 
@@ -95,8 +98,8 @@ public final class ReplicaEndOffsets {
       }
     }
     Map<Integer, CompletableFuture<Map<TopicPartition, ReplicaLog>>> responses = new HashMap<>();
-    ofBrokers.forEach(
-        (broker, its) -> responses.put(broker, requestLogEnds(image, broker, request(its, false), timeoutMs)));
+    ofBrokers.forEach((broker, its) ->
+        responses.put(broker, requestLogEnds(image, broker, request(its, false), timeoutMs)));
     return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
         .thenApply(all -> {
           Map<TopicPartition, Map<Integer, ReplicaLog>> logs = new HashMap<>();
@@ -136,14 +139,17 @@ public final class ReplicaEndOffsets {
    * Asks the reachable brokers for their logs of the partitions that may need an unclean election,
    * without waiting for missing brokers. The result is by partition and broker ID. It omits a
    * partition that has a replica on a broker of the first release, whose log cannot be compared.
+   *
    * @param wanted the partitions to ask about; empty for all
    */
-  public CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> requestLogsForUncleanElection(
-      ClusterImage image, Optional<List<TopicPartition>> wanted) {
+  public CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>>
+      requestLogsForUncleanElection(ClusterImage image, Optional<List<TopicPartition>> wanted) {
     Optional<Set<TopicPartition>> some = wanted.map(Set::copyOf);
     // A leader waits to compare its ambiguous tail only while an eligible replica is unavailable.
     List<Partition> asked =
-        partitionsMatching(image, state -> state.leader() == PartitionImage.NO_LEADER || !state.elr().isEmpty())
+        partitionsMatching(
+                image,
+                state -> state.leader() == PartitionImage.NO_LEADER || !state.elr().isEmpty())
             .stream()
             .filter(each -> some.isEmpty() || some.get().contains(each.name()))
             .toList();
@@ -152,7 +158,8 @@ public final class ReplicaEndOffsets {
           for (Partition each : asked) {
             Map<Integer, ReplicaLog> its = logs.getOrDefault(each.name(), Map.of());
             if (each.state().leader() == PartitionImage.NO_LEADER
-                && !its.keySet().stream().allMatch(broker -> each.hasReportedLastEpoch(its, broker))) {
+                && !its.keySet().stream()
+                    .allMatch(broker -> each.hasReportedLastEpoch(its, broker))) {
               logs.remove(each.name());
             }
           }
@@ -164,7 +171,8 @@ public final class ReplicaEndOffsets {
     return partitionsMatching(image, state -> state.leader() == PartitionImage.NO_LEADER);
   }
 
-  private static List<Partition> partitionsMatching(ClusterImage image, Predicate<PartitionImage> condition) {
+  private static List<Partition> partitionsMatching(
+      ClusterImage image, Predicate<PartitionImage> condition) {
     List<Partition> found = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {
       topic

@@ -86,6 +86,7 @@ public final class RestoreElection implements AutoCloseable {
 
   /**
    * Starts the thread that elects leaders after a restore.
+   *
    * @param members tells which brokers have restored files
    * @param replicas asks brokers for the ends of their logs
    */
@@ -130,7 +131,8 @@ public final class RestoreElection implements AutoCloseable {
     List<Partition> lost = partitionsReadyForComparison(image, restored, waiting);
     int elected = 0;
     for (int from = 0; from < lost.size() && !signal.isClosed(); from += MAX_PARTITIONS_AT_ONCE) {
-      List<Partition> some = lost.subList(from, Math.min(lost.size(), from + MAX_PARTITIONS_AT_ONCE));
+      List<Partition> some =
+          lost.subList(from, Math.min(lost.size(), from + MAX_PARTITIONS_AT_ONCE));
       elected += elect(restored, findNewestReplicas(image, some, waiting));
     }
     if (elected > 0) {
@@ -147,7 +149,8 @@ public final class RestoreElection implements AutoCloseable {
    * restored a replica or the cluster metadata, or has declared the broker with the last copy lost.
    * Partitions that still wait for a broker are added to {@code waiting} instead.
    */
-  private static List<Partition> partitionsReadyForComparison(ClusterImage image, Set<Integer> restored, Waiting waiting) {
+  private static List<Partition> partitionsReadyForComparison(
+      ClusterImage image, Set<Integer> restored, Waiting waiting) {
     List<Partition> lost = new ArrayList<>();
     for (Partition partition : ReplicaEndOffsets.leaderlessPartitions(image)) {
       if (!RestoredMetadata.isAwaitingComparison(partition.state())
@@ -179,10 +182,13 @@ public final class RestoreElection implements AutoCloseable {
    * Asks for the partitions' logs, and returns the newest replica of each partition whose replicas
    * have all reported. The other partitions are added to {@code waiting}.
    */
-  private List<Newest> findNewestReplicas(ClusterImage image, List<Partition> partitions, Waiting waiting) {
+  private List<Newest> findNewestReplicas(
+      ClusterImage image, List<Partition> partitions, Waiting waiting) {
     Map<TopicPartition, Map<Integer, ReplicaLog>> ends =
         signal
-            .await(replicas.requestLogEnds(image, partitions, TIMEOUT_MS), 2 * TIMEOUT_MS * MILLISECOND_NANOS)
+            .await(
+                replicas.requestLogEnds(image, partitions, TIMEOUT_MS),
+                2 * TIMEOUT_MS * MILLISECOND_NANOS)
             .orElse(Map.of());
     List<Newest> found = new ArrayList<>();
     for (Partition partition : partitions) {
@@ -213,7 +219,8 @@ public final class RestoreElection implements AutoCloseable {
       loggedBrokers = Set.of();
       return;
     }
-    if (now - nextLogNanos >= 0 || (!loggedBrokers.isEmpty() && !loggedBrokers.equals(waiting.brokers))) {
+    if (now - nextLogNanos >= 0
+        || (!loggedBrokers.isEmpty() && !loggedBrokers.equals(waiting.brokers))) {
       loggedBrokers = Set.copyOf(waiting.brokers);
       nextLogNanos = now + REPEAT_LOG_NANOS;
       LOG.warn(

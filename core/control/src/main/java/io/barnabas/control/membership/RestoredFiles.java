@@ -40,6 +40,7 @@ public final class RestoredFiles {
 
   /**
    * Deletes the restore marker files if all of the broker's replicas are in sync in the image.
+   *
    * @param image must contain the registration of this broker process
    */
   void removeMarksIfInSync(ClusterImage image, int broker) {

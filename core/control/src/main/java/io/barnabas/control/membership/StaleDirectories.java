@@ -50,9 +50,11 @@ final class StaleDirectories {
   /**
    * Returns the data directories in a registration that the broker's last registered incarnation
    * did not use last, each with the broker epoch of its last use.
+   *
    * @throws InvalidRequestException if the field is malformed
    */
-  static Map<Uuid, Long> olderThanRegistration(BrokerRegistrationRequestData request, BrokerImage broker) {
+  static Map<Uuid, Long> olderThanRegistration(
+      BrokerRegistrationRequestData request, BrokerImage broker) {
     Map<Uuid, Long> old = new HashMap<>();
     readAll(request)
         .forEach((directory, use) -> {

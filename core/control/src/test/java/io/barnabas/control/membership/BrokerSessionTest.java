@@ -74,7 +74,10 @@ class BrokerSessionTest {
   @Test
   void failuresToFenceAreLoggedRarely() {
     List<Integer> said =
-        IntStream.rangeClosed(1, 300).filter(i -> session.scheduleFencingRetry(NOW + i)).boxed().toList();
+        IntStream.rangeClosed(1, 300)
+            .filter(i -> session.scheduleFencingRetry(NOW + i))
+            .boxed()
+            .toList();
     assertThat(said).containsExactly(50, 150, 250);
     assertThat(session.deadlineNanos()).isEqualTo(NOW + 300);
   }

@@ -40,7 +40,8 @@ class EmptiedLogsTest {
     Map<Integer, ReplicaLog> logs = Map.of(1, log(3, 20), 2, EMPTIED);
     List<Integer> both = List.of(1, 2);
     var crashed = partition(both, new IsrTrust(IsrTrust.Comparison.NONE, both, 0));
-    assertThat(LogComparison.leadersAfterCrash(crashed, logs, true, false, false)).containsExactly(2);
+    assertThat(LogComparison.leadersAfterCrash(crashed, logs, true, false, false))
+        .containsExactly(2);
     assertThat(LogComparison.forUncleanElection(crashed, logs).orElseThrow().broker()).isEqualTo(2);
   }
 
@@ -58,7 +59,8 @@ class EmptiedLogsTest {
     List<Integer> both = List.of(1, 2);
     var crashed = partition(both, new IsrTrust(IsrTrust.Comparison.NONE, both, 0));
 
-    assertThat(LogComparison.leadersAfterCrash(crashed, logs, true, false, false)).containsExactly(3);
+    assertThat(LogComparison.leadersAfterCrash(crashed, logs, true, false, false))
+        .containsExactly(3);
   }
 
   @Test
@@ -66,7 +68,9 @@ class EmptiedLogsTest {
     var state =
         partition(List.of(1, 2), new IsrTrust(IsrTrust.Comparison.OLDER_FILES, List.of(), 7));
 
-    assertThat(LogComparison.newestOrEmptiedReplicas(state, List.of(1, 2), Map.of(1, log(7, 40), 2, EMPTIED)))
+    assertThat(
+            LogComparison.newestOrEmptiedReplicas(
+                state, List.of(1, 2), Map.of(1, log(7, 40), 2, EMPTIED)))
         .containsExactly(1);
   }
 

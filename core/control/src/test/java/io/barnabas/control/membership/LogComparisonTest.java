@@ -116,7 +116,8 @@ class LogComparisonTest {
   void aCorruptLastReplicaIsNotReplacedWithoutAnOperator() {
     Map<Integer, ReplicaLog> logs =
         Map.of(1, damaged(LogCondition.CORRUPT, 20, 20), 2, intact(5, 20));
-    assertThat(LogComparison.leadersAfterCrash(lastOneCorrupt(), logs, true, true, false)).isEmpty();
+    assertThat(LogComparison.leadersAfterCrash(lastOneCorrupt(), logs, true, true, false))
+        .isEmpty();
   }
 
   @Test

@@ -33,7 +33,9 @@ class MembershipRequestsTest {
 
   @Test
   void filesAreOldIfAnotherStartUsedThemBeforeTheLastOne() {
-    assertThat(MembershipRequests.classifyFiles(request(OTHER, EARLIER, EARLIER, Set.of(OTHER)), BROKER))
+    assertThat(
+            MembershipRequests.classifyFiles(
+                request(OTHER, EARLIER, EARLIER, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.OLD);
     assertThat(MembershipRequests.classifyFiles(request(OTHER, -1, EPOCH, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.CRASHED);
@@ -41,7 +43,8 @@ class MembershipRequestsTest {
             MembershipRequests.classifyFiles(
                 request(OTHER, -1, EARLIER, Set.of(REGISTERED, OTHER)), BROKER))
         .isEqualTo(Files.CRASHED);
-    assertThat(MembershipRequests.classifyFiles(request(OTHER, EPOCH, EPOCH, Set.of(OTHER)), BROKER))
+    assertThat(
+            MembershipRequests.classifyFiles(request(OTHER, EPOCH, EPOCH, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.AS_LEFT);
   }
 
@@ -54,15 +57,19 @@ class MembershipRequestsTest {
     BrokerImage givenUp =
         new BrokerImage(
             1, EPOCH, REGISTERED, Optional.empty(), List.of(), List.of(), List.of(), true, false);
-    assertThat(MembershipRequests.classifyFiles(request(OTHER, -1, EPOCH + 1, Set.of(OTHER)), givenUp))
+    assertThat(
+            MembershipRequests.classifyFiles(request(OTHER, -1, EPOCH + 1, Set.of(OTHER)), givenUp))
         .isEqualTo(Files.CRASHED);
-    assertThat(MembershipRequests.classifyFiles(request(OTHER, -1, EARLIER, Set.of(OTHER)), givenUp))
+    assertThat(
+            MembershipRequests.classifyFiles(request(OTHER, -1, EARLIER, Set.of(OTHER)), givenUp))
         .isEqualTo(Files.OLD);
   }
 
   @Test
   void filesOfTheRegisteredIncarnationAreNeverOld() {
-    assertThat(MembershipRequests.classifyFiles(request(REGISTERED, EARLIER, EARLIER, Set.of()), BROKER))
+    assertThat(
+            MembershipRequests.classifyFiles(
+                request(REGISTERED, EARLIER, EARLIER, Set.of()), BROKER))
         .isEqualTo(Files.CRASHED);
   }
 }

@@ -18,7 +18,8 @@ class PauseDetectorTest {
     long due = NOW + SESSION_NANOS;
     long by = standstill.planNextCheckNanos(NOW, due);
     assertThat(by - NOW).isLessThan(SESSION_NANOS / 2);
-    assertThat(standstill.measurePauseNanos(due + MILLISECOND_NANOS)).isGreaterThan(SESSION_NANOS / 2);
+    assertThat(standstill.measurePauseNanos(due + MILLISECOND_NANOS))
+        .isGreaterThan(SESSION_NANOS / 2);
   }
 
   @Test

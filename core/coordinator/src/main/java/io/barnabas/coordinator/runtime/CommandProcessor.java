@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * the batch cannot be appended, none of its decisions takes effect. A bug in deciding a command
  * fails only that command. Only the partition's thread may call the methods, unless they say
  * otherwise.
+ *
  * @param <T> the type that identifies timers
  */
 final class CommandProcessor<S, C, T> {
@@ -59,10 +60,12 @@ final class CommandProcessor<S, C, T> {
    * A command to decide, with its user, the number that identifies it, and the metadata image to
    * decide it with.
    */
-  private record PendingCommand<C>(C command, Optional<String> user, long waiter, ClusterImage image) {}
+  private record PendingCommand<C>(
+      C command, Optional<String> user, long waiter, ClusterImage image) {}
 
   /**
    * The collaborators and settings of a command processor.
+   *
    * @param tasks is given each replicated state, and runs the tasks that the state requires
    */
   record Parts<S, C, T>(
@@ -174,6 +177,7 @@ final class CommandProcessor<S, C, T> {
    * Sends the responses whose records are now replicated, and fails those that have waited too
    * long. The first time that the loaded records are all replicated, it also makes the processor
    * ready.
+   *
    * @param image the newest metadata image
    */
   void completeReplicatedResponses(ClusterImage image) {
@@ -191,6 +195,7 @@ final class CommandProcessor<S, C, T> {
   /**
    * Suspends the processor because this node has suspended its leadership. Waiting clients are
    * failed, and timers are paused, because clients cannot reach the coordinator.
+   *
    * @param reason the error for the waiting clients
    */
   void suspend(ApiException reason) {
@@ -263,6 +268,7 @@ final class CommandProcessor<S, C, T> {
 
   /**
    * Decides and executes requests in order. Consecutive commands are appended together in batches.
+   *
    * @param image the newest metadata image
    */
   void serve(List<QueuedRequest<C>> requests, ClusterImage image) {
@@ -452,7 +458,8 @@ final class CommandProcessor<S, C, T> {
     S ended;
     try {
       ended =
-          machine.onTransactionEnded(state, new Producer(end.producerId(), end.producerEpoch()), end.commits());
+          machine.onTransactionEnded(
+              state, new Producer(end.producerId(), end.producerEpoch()), end.commits());
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       LOG.error("A defect: the marker of {} was not written", end, e);
@@ -502,7 +509,8 @@ final class CommandProcessor<S, C, T> {
    * Returns whether the log refused an append because of the partition's state, such as a lost
    * leadership, and not because of the particular records.
    */
-  @SuppressWarnings("ReferenceEquality") // The translation returns the same object for all other errors.
+  @SuppressWarnings(
+      "ReferenceEquality") // The translation returns the same object for all other errors.
   private static boolean isPartitionLevelError(ApiException reason) {
     return toCoordinatorError(reason) != reason;
   }

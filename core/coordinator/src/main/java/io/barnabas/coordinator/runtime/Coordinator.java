@@ -36,6 +36,7 @@ import org.pcollections.PMap;
 /**
  * Runs a state machine for each partition of an internal topic that this node leads. The state is
  * loaded when the node becomes the leader, and discarded when it stops leading. Thread-safe.
+ *
  * @param <S> the state of one partition
  */
 public final class Coordinator<S, C> implements AutoCloseable {
@@ -122,7 +123,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
    * Removes the coordinators of the partitions that this node no longer leads in the same leader
    * epoch, and adds them to {@code gone}.
    */
-  private void removeResignedPartitions(Map<TopicIdPartition, Integer> led, List<PartitionCoordinator<S, C>> gone) {
+  private void removeResignedPartitions(
+      Map<TopicIdPartition, Integer> led, List<PartitionCoordinator<S, C>> gone) {
     coordinators
         .entrySet()
         .removeIf(entry -> {
@@ -153,7 +155,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
    * Returns the topics that were deleted between two images, including those whose name now belongs
    * to a new topic.
    */
-  @SuppressWarnings("ReferenceEquality") // An unchanged map is the same object in successive images.
+  @SuppressWarnings(
+      "ReferenceEquality") // An unchanged map is the same object in successive images.
   private static Set<NamedTopic> deletedBetween(PMap<String, Uuid> before, PMap<String, Uuid> now) {
     Set<NamedTopic> deleted = new HashSet<>();
     if (before != now) {
@@ -224,10 +227,11 @@ public final class Coordinator<S, C> implements AutoCloseable {
 
   /**
    * Submits a command to the partition that coordinates a name, such as a group ID.
+   *
    * @param <A> the type of the state machine's response to this command
    * @return the response, or a failure with an {@link ApiException}: NOT_COORDINATOR,
-   * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE if the coordinator is overloaded or the
-   * outcome is unknown, or the reason why the log refused the records
+   *     COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE if the coordinator is overloaded or
+   *     the outcome is unknown, or the reason why the log refused the records
    */
   public <A> CompletableFuture<A> submit(String name, C command) {
     return submit(name, command, Optional.empty());
@@ -241,7 +245,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
     return submit(name, command, Optional.of(user));
   }
 
-  @SuppressWarnings("unchecked") // The state machine guarantees the type of each command's response.
+  @SuppressWarnings(
+      "unchecked") // The state machine guarantees the type of each command's response.
   private <A> CompletableFuture<A> submit(String name, C command, Optional<String> user) {
     return (CompletableFuture<A>)
         find(name)
@@ -258,8 +263,9 @@ public final class Coordinator<S, C> implements AutoCloseable {
 
   /**
    * Writes the marker that commits or aborts a transaction in a partition of the internal topic.
+   *
    * @return completes when the marker is replicated; fails with the errors of {@link #submit}, or
-   * with the reason why the log refuses the marker
+   *     with the reason why the log refuses the marker
    */
   public CompletableFuture<Object> endTransaction(int partition, TransactionEnd end) {
     return find(partition)
@@ -270,6 +276,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
   /**
    * Applies a function to the replicated state of the partition that coordinates a name, and
    * returns the result.
+   *
    * @throws ApiException NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS
    */
   public <R> R read(String name, Function<S, R> reader) {
@@ -279,6 +286,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
   /**
    * Applies a function to the newest state of the partition that coordinates a name. That state
    * includes unreplicated decisions, which a leader change may undo.
+   *
    * @throws ApiException NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS
    */
   public <R> R readNewest(String name, Function<S, R> reader) {
@@ -288,6 +296,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
   /**
    * Returns how long ago a timer was last set in the partition that coordinates a name; empty if
    * the timer is not running.
+   *
    * @throws ApiException NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS
    */
   public OptionalLong timerAgeMs(String name, Object timer) {
@@ -297,8 +306,9 @@ public final class Coordinator<S, C> implements AutoCloseable {
   /**
    * Applies a function to the replicated state of each partition that this node coordinates, and
    * returns the results.
+   *
    * @throws ApiException if any partition cannot be read: COORDINATOR_LOAD_IN_PROGRESS or
-   * COORDINATOR_NOT_AVAILABLE if the client should retry, or UNKNOWN_SERVER_ERROR after a bug
+   *     COORDINATOR_NOT_AVAILABLE if the client should retry, or UNKNOWN_SERVER_ERROR after a bug
    */
   public <R> List<R> readAll(Function<S, R> reader) {
     List<R> results = new ArrayList<>();
@@ -319,7 +329,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
    */
   public SortedMap<Integer, S> loadedStates() {
     SortedMap<Integer, S> states = new TreeMap<>();
-    partitionCoordinators().forEach(each -> each.loadedState().ifPresent(state -> states.put(each.number(), state)));
+    partitionCoordinators()
+        .forEach(each -> each.loadedState().ifPresent(state -> states.put(each.number(), state)));
     return states;
   }
 

@@ -24,6 +24,7 @@ final class HeapRationing {
 
   /**
    * The rationed heap that one name, such as a group, has used.
+   *
    * @param user the last user whose command made the name's state grow
    * @param bytesBefore the size of that state before its first rationed growth
    * @param grownBytes all growth since, including what has been freed again

@@ -11,15 +11,17 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * A coordinator's state as rebuilt by replaying a partition's records.
+ *
  * @param endOffset the offset after the last record
  * @param records the number of records that were replayed
  */
 record LoadedState<S>(S state, long endOffset, long records) {
   /**
    * Builds a state by replaying all records of a partition. Must run on a platform thread.
+   *
    * @throws IOException if the log cannot be read
    * @throws org.apache.kafka.common.errors.ApiException if this node does not lead the partition in
-   * that epoch
+   *     that epoch
    */
   static <S> LoadedState<S> load(
       StateMachine<S, ?, ?> machine, Replica replica, int leaderEpoch, int bufferBytes)

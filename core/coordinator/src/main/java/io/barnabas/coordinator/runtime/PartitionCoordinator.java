@@ -107,6 +107,7 @@ final class PartitionCoordinator<S, C> {
 
   /**
    * The loaded partition as readers use it.
+   *
    * @param replica the local replica, which tells whether this node still leads
    * @param sinceNanos when serving began, by the clock of {@code nanoTime}
    */
@@ -131,6 +132,7 @@ final class PartitionCoordinator<S, C> {
 
   /**
    * The partition that is coordinated, with its local replica.
+   *
    * @param replica supplies the replica that is currently open, if any
    * @param leaderEpoch the epoch in which this node leads the partition
    */
@@ -305,7 +307,8 @@ final class PartitionCoordinator<S, C> {
     }
     processor.shutDown(notCoordinator());
     if (!isOver) {
-      defect.ifPresentOrElse(thrown -> scheduleReloadAfterBug(threads, thrown, served), () -> start(threads));
+      defect.ifPresentOrElse(
+          thrown -> scheduleReloadAfterBug(threads, thrown, served), () -> start(threads));
     }
   }
 
@@ -314,7 +317,8 @@ final class PartitionCoordinator<S, C> {
    * being served, its records are sound, so the reload comes after a short, growing back-off.
    * Otherwise the load counts as failed.
    */
-  private void scheduleReloadAfterBug(LoadThreads threads, Throwable defect, @Nullable Serving<S, C> served) {
+  private void scheduleReloadAfterBug(
+      LoadThreads threads, Throwable defect, @Nullable Serving<S, C> served) {
     if (served == null) {
       markBrokenAndRetryLoad(threads, defect);
       return;
@@ -506,6 +510,7 @@ final class PartitionCoordinator<S, C> {
 
   /**
    * Applies a function to the replicated state, and returns the result.
+   *
    * @throws ApiException if this node does not coordinate the partition, or has not loaded it yet
    */
   <R> R read(Function<S, R> reader) {
@@ -515,8 +520,9 @@ final class PartitionCoordinator<S, C> {
   /**
    * Applies a function to the replicated state, for a response about all partitions that must not
    * silently omit one.
+   *
    * @return empty if this node has stopped coordinating the partition, so that its new leader
-   * reports it
+   *     reports it
    * @throws ApiException if the partition is loading, broken or suspended
    */
   <R> Optional<R> readUnlessEnded(Function<S, R> reader) {
@@ -535,6 +541,7 @@ final class PartitionCoordinator<S, C> {
   /**
    * Applies a function to the newest state, which includes unreplicated decisions that a leader
    * change may undo.
+   *
    * @throws ApiException if this node does not coordinate the partition, or has not loaded it yet
    */
   <R> R readNewest(Function<S, R> reader) {

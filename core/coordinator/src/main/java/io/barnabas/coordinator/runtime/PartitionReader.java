@@ -38,12 +38,13 @@ final class PartitionReader {
 
   /**
    * Reads the log from its start to its end. Must run on a platform thread.
+   *
    * @param reader is given each record with its batch, including control records; it may throw to
-   * end the read
+   *     end the read
    * @return the offset after the last record
    * @throws IOException if the log cannot be read. If it is corrupt, its repair has begun
    * @throws org.apache.kafka.common.errors.ApiException if this node does not lead in the reader's
-   * epoch
+   *     epoch
    */
   long readAll(BiConsumer<RecordBatch, Record> reader) throws IOException {
     long offset = replica.view().logStartOffset();

@@ -26,6 +26,7 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
 
   /**
    * Appends records as one batch.
+   *
    * @param transaction the transaction in which they are written, if any
    * @return the offset after the last record
    * @throws ApiException if the log refuses them, in which case nothing was appended
@@ -59,6 +60,7 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
 
   /**
    * Appends the marker that commits or aborts a transaction.
+   *
    * @return the offset after the marker
    * @throws ApiException if the log refuses it, in which case nothing was appended
    */

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * transactional IDs) are refused first: the last fifth of the limit is a reserve that keeps the
  * existing ones working. New names within the reserve, and all growth in its second half, get only
  * the rations of {@link HeapRationing}.
+ *
  * <p>Stored state is always loaded. If it exceeds the limit, as it may after a failover, the
  * reserve is added on top of it. Thread-safe.
  */
@@ -101,6 +102,7 @@ public final class StateMemory {
 
   /**
    * Returns whether a partition's state may grow by this much, and counts the growth if so.
+   *
    * @param user the user whose ration is charged while the heap is nearly full, if any
    */
   boolean tryGrow(CountedState state, HeapGrowth growth, Optional<String> user) {

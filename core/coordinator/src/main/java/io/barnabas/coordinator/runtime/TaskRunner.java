@@ -46,6 +46,7 @@ final class TaskRunner<S, C, T> {
 
   /**
    * Creates the task runner of one partition.
+   *
    * @param submit submits the command that carries a task's outcome
    */
   TaskRunner(
@@ -99,7 +100,8 @@ final class TaskRunner<S, C, T> {
     } finally {
       lock.unlock();
     }
-    started.forEach(task -> world.threads().startVirtual("coordinator-task", () -> executeTask(task)));
+    started.forEach(
+        task -> world.threads().startVirtual("coordinator-task", () -> executeTask(task)));
   }
 
   private void executeTask(T task) {

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A set of timers on the clock of {@code nanoTime}. Not thread-safe, except for {@link #setNanos}.
+ *
  * @param <T> identifies a timer: equal keys are the same timer
  */
 final class Timers<T> {

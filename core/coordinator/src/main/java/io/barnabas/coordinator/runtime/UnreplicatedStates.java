@@ -23,6 +23,7 @@ final class UnreplicatedStates<S> {
 
   /**
    * A state that waits for its records to be replicated.
+   *
    * @param endOffset the state is replicated once the high watermark reaches this offset
    * @param responses the responses to send then; cleared when they have timed out
    * @param deadlineNanos when the responses time out
@@ -40,6 +41,7 @@ final class UnreplicatedStates<S> {
 
   /**
    * Creates an empty queue, with the loaded state as the replicated one.
+   *
    * @param listener is given each later state once it is replicated, before its responses are sent
    */
   UnreplicatedStates(S loaded, Consumer<S> listener) {
@@ -57,8 +59,9 @@ final class UnreplicatedStates<S> {
 
   /**
    * Adds the newest state, whose responses are sent once it is replicated.
+   *
    * @param endOffset the offset after its records; empty if it has none, and waits only for earlier
-   * states
+   *     states
    * @param responses must be a mutable list
    */
   void add(OptionalLong endOffset, S state, List<Response> responses, long deadlineNanos) {

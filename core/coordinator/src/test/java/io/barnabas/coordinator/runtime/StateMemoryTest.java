@@ -23,7 +23,8 @@ class StateMemoryTest {
     AtomicLong bytes = new AtomicLong();
     CountedState state = new CountedState(bytes::get, _ -> 0);
     memory.add(state);
-    assertThat(memory.tryGrow(state, new HeapGrowth(2_000, false, false), Optional.empty())).isTrue();
+    assertThat(memory.tryGrow(state, new HeapGrowth(2_000, false, false), Optional.empty()))
+        .isTrue();
     bytes.set(2_000);
     assertThat(memory.tryGrow(state, new HeapGrowth(1, false), Optional.empty())).isFalse();
   }

@@ -45,6 +45,7 @@ public record AllocateProducerIds(int brokerId, long brokerEpoch)
   /**
    * The response to a request for producer IDs: {@code length} consecutive IDs that start at {@code
    * firstId}.
+   *
    * @param message why the request was refused; empty on success
    * @param firstId -1 if refused
    * @param length 0 if refused

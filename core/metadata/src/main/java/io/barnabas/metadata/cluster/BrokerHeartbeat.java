@@ -19,15 +19,16 @@ import org.apache.kafka.common.errors.StaleBrokerEpochException;
 /**
  * The command for a broker's heartbeat, in which the broker reports its disks and asks to be
  * unfenced, to be fenced, or to shut down.
+ *
  * @param appliedVersion the version of the newest image that the broker has
  * @param wantFence whether it asks to lead nothing for now. If no other broker can lead some
- * partition, it keeps leading that one and is not fenced
+ *     partition, it keeps leading that one and is not fenced
  * @param wantShutDown whether it asks to stop once it leads nothing
  * @param offlineDirectories its data directories that have failed
  * @param cordonedDirectories its directories that get no new replicas; empty if the heartbeat does
- * not say
+ *     not say
  * @param fullDirectories its directories without free space for more records. Other brokers should
- * lead the partitions there
+ *     lead the partitions there
  */
 public record BrokerHeartbeat(
     int id,
@@ -53,6 +54,7 @@ public record BrokerHeartbeat(
   /**
    * Decides the heartbeat. Usually there are no records; if the broker's state or directories have
    * changed, the records include the resulting elections.
+   *
    * @throws BrokerIdNotRegisteredException if there is no such broker
    * @throws StaleBrokerEpochException if it has registered again since
    */
@@ -145,7 +147,8 @@ public record BrokerHeartbeat(
   }
 
   private boolean cannotServe(ClusterImage image, BrokerImage broker) {
-    return hasNoDirectoryLeft(broker) || (wantFence && !new Elections(image).isOnlyPossibleLeader(broker));
+    return hasNoDirectoryLeft(broker)
+        || (wantFence && !new Elections(image).isOnlyPossibleLeader(broker));
   }
 
   private boolean hasNoDirectoryLeft(BrokerImage broker) {
@@ -189,6 +192,7 @@ public record BrokerHeartbeat(
 
   /**
    * The controller's response to a heartbeat.
+   *
    * @param caughtUp whether the broker's metadata includes its own registration
    * @param fenced whether it leads nothing and is hidden from clients
    * @param shouldShutDown whether it no longer leads anything, so that it can stop

@@ -13,6 +13,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * The cluster-wide defaults for replication. Once the cluster has three brokers, new topics get
  * three replicas, and min.insync.replicas becomes 2.
+ *
  * <p>min.insync.replicas is a setting of the cluster, not of a node's file, because the controller
  * must use the same number as the leaders. While fewer replicas are in sync, those that have left
  * the ISR stay eligible to lead.
@@ -29,10 +30,11 @@ public final class ClusterDefaults {
 
   /**
    * Returns the records that set missing cluster-wide defaults when a controller becomes active.
+   *
    * @param minInsyncReplicas the value in the controller's own file, if any. It is used only if the
-   * cluster has no such setting yet
+   *     cluster has no such setting yet
    * @param unclean the file's value of unclean.leader.election.enable, which is used in the same
-   * way
+   *     way
    */
   public static List<MetadataRecord> recordsAtActivation(
       ClusterImage image, Optional<String> minInsyncReplicas, Optional<String> unclean) {

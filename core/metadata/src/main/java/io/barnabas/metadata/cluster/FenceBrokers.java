@@ -59,6 +59,7 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
 
   /**
    * One registration of a broker that is to be fenced.
+   *
    * @param cause why the broker counts as gone; its node is the broker's ID
    */
   public record Incarnation(long epoch, Cause cause) {

@@ -9,10 +9,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * The voters that the nodes' configuration files call for. The active controller adds them to its
  * DescribeQuorum response as tagged fields, which Kafka's clients ignore.
+ *
  * @param controllers the nodes that last started with the controller role
  * @param named the nodes in the active controller's {@code controller.quorum.voters}
  * @param bootstrapServers the number of addresses in its {@code
- * controller.quorum.bootstrap.servers}
+ *     controller.quorum.bootstrap.servers}
  */
 public record IntendedVoters(List<Integer> controllers, List<Integer> named, int bootstrapServers) {
   /** The value for a response that lacks the tagged fields with the intended voters. */

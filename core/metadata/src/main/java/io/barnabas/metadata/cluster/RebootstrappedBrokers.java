@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * Handles the brokers of a re-bootstrapped cluster. All brokers are fenced until they report again.
  * Otherwise brokers with lost disks would count as alive, and take the place of the surviving
  * broker.
+ *
  * <p>A partition waits for brokers that the operator has given up (declared lost) only if no other
  * replica was in the ISR, because they may return with records that no other replica has. Once each
  * of them has returned without its disk, or was unregistered, {@link ElectNewest} elects the
@@ -32,8 +33,9 @@ public final class RebootstrappedBrokers {
   /**
    * Returns the first metadata records of a re-bootstrapped cluster, which fence all brokers and
    * clear the directories of those that were given up.
+   *
    * @param givenUp the nodes that the operator has declared lost; may include nodes that are not
-   * brokers
+   *     brokers
    */
   public static List<MetadataRecord> records(ClusterImage image, Set<Integer> givenUp) {
     Cause cause = Cause.of(Cause.Type.REBOOTSTRAP);
@@ -46,10 +48,12 @@ public final class RebootstrappedBrokers {
       // The cluster does not wait for a directory that the image does not list.
       records.add(
           new MetadataRecord.BrokerRegistered(
-              givenUp.contains(broker.id()) ? away.withDirectories(List.of(), List.of()) : away, cause));
+              givenUp.contains(broker.id()) ? away.withDirectories(List.of(), List.of()) : away,
+              cause));
     }
     records.addAll(
-        new Elections(image.apply(records)).changesWithoutBrokers(image.brokers().keySet(), Causes.of(cause)));
+        new Elections(image.apply(records))
+            .changesWithoutBrokers(image.brokers().keySet(), Causes.of(cause)));
     return records;
   }
 
@@ -86,9 +90,11 @@ public final class RebootstrappedBrokers {
    * Returns the records that start a comparison of all replicas for partitions that were waiting
    * for a given-up broker, now that it has returned or was unregistered, and no other broker is
    * left to wait for.
+   *
    * @param after the image with the broker's new state
    */
-  static List<MetadataRecord> recordsToStopWaitingFor(ClusterImage before, int broker, ClusterImage after) {
+  static List<MetadataRecord> recordsToStopWaitingFor(
+      ClusterImage before, int broker, ClusterImage after) {
     List<MetadataRecord> records = new ArrayList<>();
     BrokerImage known = before.brokers().get(broker);
     if (known == null || !isGivenUp(known)) {

@@ -19,6 +19,7 @@ import org.apache.kafka.common.internals.Topic;
 /**
  * A topic of a standalone node that is recovered from its partitions' files alone. Its settings are
  * lost.
+ *
  * @param lastLeaderEpochs the last leader epoch in each partition's log; -1 where none is known
  */
 public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLeaderEpochs) {

@@ -196,7 +196,9 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
                       storage.files() != Files.AS_LEFT,
                       storage.unflushed(),
                       mode.silentBrokers())));
-      records.addAll(RebootstrappedBrokers.recordsToStopWaitingFor(image, identity.id(), image.apply(records)));
+      records.addAll(
+          RebootstrappedBrokers.recordsToStopWaitingFor(
+              image, identity.id(), image.apply(records)));
     }
     return new Decision<>(records, new Registered(broker.epoch()));
   }
@@ -223,7 +225,8 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
    * then. While the newest files of any replica are missing, directories that have returned stay in
    * the list.
    */
-  private List<FormerDirectory> formerDirectories(ClusterImage image, @Nullable BrokerImage before) {
+  private List<FormerDirectory> formerDirectories(
+      ClusterImage image, @Nullable BrokerImage before) {
     Map<Uuid, Long> epochs = missingOrOlderDirectories(before);
     if (epochs.isEmpty()) {
       return List.of();

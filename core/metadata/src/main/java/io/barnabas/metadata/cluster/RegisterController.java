@@ -21,8 +21,9 @@ public record RegisterController(MetadataRecord.ControllerImage controller)
 
   /**
    * Registers the controller. There are no records if the same registration already exists.
+   *
    * @throws org.apache.kafka.common.errors.UnsupportedVersionException if the controller does not
-   * support the cluster's features
+   *     support the cluster's features
    */
   @Override
   public Decision<Registered> decide(ClusterImage image, long nowMs) {

@@ -47,6 +47,7 @@ public final class SkippedEpochsAndIds {
   /**
    * Returns the records that skip broker epochs, producer IDs, leader epochs and partition epochs,
    * when logs may have higher leader epochs than the image.
+   *
    * @param usedEpoch gives a partition's highest used leader epoch, from the epoch in the image
    */
   public static List<MetadataRecord> skipRecords(
@@ -65,7 +66,8 @@ public final class SkippedEpochsAndIds {
           .partitions()
           .forEach((number, state) -> {
             TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-            led.add(withSkippedEpochs(number, state, usedEpoch.applyAsInt(id, state.leaderEpoch())));
+            led.add(
+                withSkippedEpochs(number, state, usedEpoch.applyAsInt(id, state.leaderEpoch())));
           });
       records.add(new MetadataRecord.LeadersChanged(topic.id(), led, Causes.of(cause)));
     }
@@ -76,6 +78,7 @@ public final class SkippedEpochsAndIds {
    * Returns the record that raises the producer ID counter above all IDs that may be in use. The
    * new value depends on the time, because a lost counter or another cluster's may have jumped too,
    * and so that two jumps from the same backup differ.
+   *
    * @param next the highest known value of the counter
    */
   public static MetadataRecord skipProducerIdsRecord(long next, long nowMs) {

@@ -26,6 +26,7 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
 
   /**
    * Unregisters the node. If the node is still running, it will register again.
+   *
    * @throws BrokerIdNotRegisteredException if the cluster knows no such node
    */
   @Override
@@ -37,7 +38,10 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     }
     MetadataRecord.BrokerImage broker = image.brokers().get(id);
     if (broker == null && !records.isEmpty()) {
-      image.balancer().recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, id), false).forEach(records::add);
+      image
+          .balancer()
+          .recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, id), false)
+          .forEach(records::add);
       return new Decision<>(records, new Unregistered());
     }
     if (broker == null) {

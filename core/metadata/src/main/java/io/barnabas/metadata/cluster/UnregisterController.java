@@ -29,7 +29,10 @@ public record UnregisterController(int id) implements Command<UnregisterControll
     List<MetadataRecord> records =
         new ArrayList<>(List.of(new MetadataRecord.ControllerUnregistered(id)));
     if (image.broker(id).isEmpty()) {
-      image.balancer().recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, id), false).forEach(records::add);
+      image
+          .balancer()
+          .recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, id), false)
+          .forEach(records::add);
     }
     return new Decision<>(records, new Unregistered());
   }

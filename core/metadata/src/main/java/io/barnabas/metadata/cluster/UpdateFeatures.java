@@ -21,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The command that changes feature levels atomically. All registered controllers and brokers must
  * support the new levels, and a level is lowered only if the request allows a downgrade.
+ *
  * @param nodeId the ID of the controller that decides
  * @param validateOnly whether to validate only, and change nothing
  */
@@ -87,6 +88,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
   /**
    * Adds the record that raises or lowers a feature that earlier releases lack together with {@code
    * barnabas.version}, unless the request names this feature itself.
+   *
    * @return the error message if the requested combination of levels is not possible
    */
   private Optional<String> followRelease(
@@ -159,7 +161,8 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
     if (own.isPresent()) {
       return own;
     }
-    for (Map.Entry<String, List<FeatureRange>> node : UpgradeObstacle.supportedFeaturesByNode(image).entrySet()) {
+    for (Map.Entry<String, List<FeatureRange>> node :
+        UpgradeObstacle.supportedFeaturesByNode(image).entrySet()) {
       Optional<String> reason =
           node.getKey().equals("Controller " + nodeId)
               ? Optional.empty()
@@ -186,12 +189,14 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
 
   /**
    * The requested change of one feature.
+   *
    * @param level the new level; 0 disables the feature
    */
   public record Update(String feature, short level, UpgradeType type) {}
 
   /**
    * The result of a feature update, which applies to all of its features together.
+   *
    * @param message why the update was refused; empty on success
    */
   public record Result(Errors error, Optional<String> message) {}

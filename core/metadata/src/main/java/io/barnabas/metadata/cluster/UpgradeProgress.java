@@ -10,10 +10,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * The progress of a cluster towards a newer feature level. The active controller adds it to its
  * DescribeQuorum response as a tagged field, which Kafka's clients ignore.
+ *
  * @param level the cluster's current level of {@code barnabas.version}
  * @param newest the level of the active controller's release
  * @param leftMs the time until the cluster raises its level automatically; empty if it will not, or
- * not before all nodes run that release
+ *     not before all nodes run that release
  * @param obstacle a sentence that says what prevents the raise; may be empty
  */
 public record UpgradeProgress(short level, short newest, OptionalLong leftMs, String obstacle) {

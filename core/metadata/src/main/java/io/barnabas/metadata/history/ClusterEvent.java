@@ -25,6 +25,7 @@ public sealed interface ClusterEvent {
   /**
    * An event of a partition. One decision can cause several, such as a new leader and a smaller
    * ISR.
+   *
    * @param leaderEpoch the partition's leader epoch after the decision
    */
   record OfPartition(

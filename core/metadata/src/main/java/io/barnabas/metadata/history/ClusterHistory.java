@@ -25,6 +25,7 @@ import org.pcollections.TreePMap;
 /**
  * The events that a cluster remembers. The history is a function of the metadata log, so all nodes
  * have the same one. Immutable.
+ *
  * <p>Each partition and each node has a {@link Timeline} with an equal share of a byte budget. So a
  * flapping partition displaces only its own events, and a failover takes little from each.
  */
@@ -104,6 +105,7 @@ public final class ClusterHistory {
   /**
    * Returns the events of partitions. The events of each partition are ordered from oldest to
    * newest.
+   *
    * @param topicNames selects the topics
    * @param partition selects one partition of each topic; empty for all
    */
@@ -128,6 +130,7 @@ public final class ClusterHistory {
   /**
    * Returns this history with the events of one metadata log entry added, and without the topics
    * that the entry deleted.
+   *
    * @param image the image after that entry
    */
   public ClusterHistory plus(DecisionEvents decision, ClusterImage image) {

@@ -9,12 +9,14 @@ import org.apache.kafka.common.Uuid;
 /**
  * The events of one entry of the metadata log. An entry holds only a time and causes beside its
  * records. Every node derives the same events from them, so the log need not carry events.
+ *
  * @param events the events in the order of the records
  * @param deletedTopics the IDs of the topics that the entry deleted
  */
 public record DecisionEvents(long timeMs, List<ClusterEvent> events, List<Uuid> deletedTopics) {
   /**
    * Derives the events of one entry's metadata records.
+   *
    * @param before the image on which the records were decided
    */
   public static DecisionEvents of(ClusterImage before, List<MetadataRecord> records, long timeMs) {

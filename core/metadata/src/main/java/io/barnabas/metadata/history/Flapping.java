@@ -30,6 +30,7 @@ public final class Flapping {
    * Returns the events that count as a node's failures: its unplanned fencings, or its crashes if
    * there are at least as many. Crashes matter because a standalone node is never fenced, and
    * neither is a broker that restarts at once.
+   *
    * @param events the events of one node within the time window
    * @param kind gives the name of an event's kind
    * @param cause gives the name of an event's cause

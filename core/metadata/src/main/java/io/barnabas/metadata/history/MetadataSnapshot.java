@@ -40,6 +40,7 @@ public record MetadataSnapshot(ClusterImage image, ClusterHistory history) {
 
   /**
    * Deserializes a snapshot of this release or an earlier one.
+   *
    * @throws io.barnabas.metadata.UnreadableMetadataException if the bytes are not a valid snapshot
    */
   public static MetadataSnapshot decode(byte[] bytes) {

@@ -92,7 +92,8 @@ final class PartitionEvents {
       }
     }
     if (before.leader() != after.leader()) {
-      emitter.emit(EventKind.LEADER_CHANGED, after.leader(), causes.causeForReplica(before.leader()));
+      emitter.emit(
+          EventKind.LEADER_CHANGED, after.leader(), causes.causeForReplica(before.leader()));
     }
     for (int replica : before.isr()) {
       if (!after.isr().contains(replica)) {

@@ -91,6 +91,7 @@ final class Timeline {
 
   /**
    * Returns this timeline without as many of its oldest superseded events as the limit requires.
+   *
    * @param maxBytes the size limit of the events that do not explain the current state
    */
   Timeline trimmedTo(int maxBytes) {
@@ -120,6 +121,7 @@ final class Timeline {
 
   /**
    * Returns the timeline's events, oldest first.
+   *
    * @param partition the partition that the timeline belongs to; empty for the timeline of a node
    */
   List<StoredEvent> events(Optional<TopicIdPartition> partition) {

@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * A partition's state before and after one decision of the controller.
+ *
  * @param unclean whether the partition got a leader that may lack acknowledged records
  */
 public record Transition(State before, State after, boolean unclean) {

@@ -24,6 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
  * change may complete a reassignment. An accepted change raises the partition epoch even if it
  * changes nothing else, so a leader that missed the response to an earlier proposal knows that the
  * earlier one can no longer take effect.
+ *
  * @param brokerEpoch the epoch of the leading broker
  */
 public record AlterPartition(int brokerId, long brokerEpoch, List<Change> changes)
@@ -44,8 +45,9 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
 
   /**
    * Decides the proposed ISR changes, and responds with one result for each, in the same order.
+   *
    * @throws org.apache.kafka.common.errors.StaleBrokerEpochException if the broker has registered
-   * again since, or is not registered
+   *     again since, or is not registered
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
@@ -154,11 +156,12 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
 
   /**
    * A leader's proposal of the ISR of one partition.
+   *
    * @param leaderEpoch the epoch in which it leads
    * @param partitionEpoch the epoch of the partition state on which the proposal is based
    * @param isr the proposed ISR, including the leader
    * @param recovering whether the leader is still recovering from an unclean election, which a
-   * Barnabas leader never reports
+   *     Barnabas leader never reports
    * @param removals why followers leave the ISR, as far as the leader says
    */
   public record Change(
@@ -181,12 +184,14 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
 
   /**
    * A member of a proposed ISR.
+   *
    * @param epoch the broker epoch with which it fetched, or {@link #UNKNOWN_EPOCH}
    */
   public record Member(int broker, long epoch) {}
 
   /**
    * The result of an ISR proposal for one partition.
+   *
    * @param state the partition's new state; empty if the proposal was refused
    */
   public record Result(Uuid topicId, int partition, Errors error, Optional<PartitionImage> state) {}

@@ -38,8 +38,9 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
 
   /**
    * Decides the reported assignments, and responds with one result for each, in the same order.
+   *
    * @throws org.apache.kafka.common.errors.StaleBrokerEpochException if the broker has registered
-   * again since, or is not registered
+   *     again since, or is not registered
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
@@ -69,7 +70,8 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
     PartitionChange change = new PartitionChange(elections, topic, each.partition(), trigger);
     each.directory()
         .ifPresentOrElse(
-            directory -> change.markIntactInDirectory(brokerId, directory), () -> change.markCorrupt(brokerId));
+            directory -> change.markIntactInDirectory(brokerId, directory),
+            () -> change.markCorrupt(brokerId));
     return change.record();
   }
 
@@ -118,9 +120,10 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
 
   /**
    * A broker's report about one replica.
+   *
    * @param directory the directory in which the replica is intact; empty if it is corrupt
    * @param version the replica's state on which the report is based; empty if the broker runs an
-   * earlier release
+   *     earlier release
    */
   public record Assignment(
       Uuid topicId, int partition, Optional<Uuid> directory, Optional<ReplicaVersion> version) {

@@ -10,6 +10,7 @@ final class BrokerEpochCheck {
 
   /**
    * Checks that a broker is registered with the given epoch.
+   *
    * @throws StaleBrokerEpochException if the broker is unknown or has another epoch
    */
   static void check(ClusterImage image, int id, long epoch) {

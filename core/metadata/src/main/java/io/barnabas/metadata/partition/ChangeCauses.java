@@ -13,6 +13,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Finds the causes of one partition's change. The command's trigger is not always the cause: when a
  * follower catches up, it may take over from a leader whose disk is full.
+ *
  * @param trigger the event that made the controller re-evaluate the partition
  */
 record ChangeCauses(
@@ -20,13 +21,15 @@ record ChangeCauses(
 
   /**
    * Returns the causes to store with the partition's change.
+   *
    * @param completed whether the change completes a reassignment
    */
   Causes find(boolean completed) {
     Cause general = general(completed);
     List<Cause> ofReplicas = new ArrayList<>();
     for (int replica : after.replicas()) {
-      Cause cause = hasLostLeadershipOrIsr(replica) ? causeOfLoss(replica) : trigger.causeForReplica(replica);
+      Cause cause =
+          hasLostLeadershipOrIsr(replica) ? causeOfLoss(replica) : trigger.causeForReplica(replica);
       if (cause.node() == replica && !cause.equals(general) && isAffected(replica)) {
         ofReplicas.add(cause);
       }
@@ -46,7 +49,8 @@ record ChangeCauses(
   }
 
   private boolean isAffected(int replica) {
-    return hasLostLeadershipOrIsr(replica) || (after.isr().contains(replica) && !before.isr().contains(replica));
+    return hasLostLeadershipOrIsr(replica)
+        || (after.isr().contains(replica) && !before.isr().contains(replica));
   }
 
   private boolean hasLostLeadershipOrIsr(int replica) {
@@ -61,7 +65,8 @@ record ChangeCauses(
     Cause named = trigger.causeForReplica(replica);
     if (named.type() == Cause.Type.FOLLOWER_STUCK && !hasRoom(replica)) {
       return Cause.of(Cause.Type.DISK_FULL, replica);
-    } else if (named.canCostLeadershipOrIsr() && (named.node() == replica || named.node() == Cause.NO_NODE)) {
+    } else if (named.canCostLeadershipOrIsr()
+        && (named.node() == replica || named.node() == Cause.NO_NODE)) {
       return named;
     }
     return obstacle(replica).map(type -> Cause.of(type, replica)).orElse(named);

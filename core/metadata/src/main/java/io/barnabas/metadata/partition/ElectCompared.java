@@ -25,9 +25,10 @@ public record ElectCompared(List<Choice> choices) implements Command<Integer> {
   /**
    * The replicas of one partition that have the newest records. They become the ISR, and one of
    * them leads.
+   *
    * @param partitionEpoch the epoch of the partition state in which the logs were compared
    * @param newest the replicas with their broker epochs, because a broker that has restarted since
-   * it reported its log may have lost records
+   *     it reported its log may have lost records
    */
   public record Choice(
       Uuid topicId, int partition, int partitionEpoch, List<AlterPartition.Member> newest) {

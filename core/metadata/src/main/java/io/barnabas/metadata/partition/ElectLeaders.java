@@ -26,6 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The command for an operator's ElectLeaders request, decided for each partition separately. It
  * elects either the preferred leaders or, for leaderless partitions, any replica, which may lose
  * acknowledged records.
+ *
  * @param partitions the partitions to elect leaders for; empty for all
  * @param comparison the result of comparing the logs of the leaderless partitions, if that was done
  */
@@ -38,9 +39,10 @@ public record ElectLeaders(
 
   /**
    * The result of comparing the replicas' logs before an unclean election.
+   *
    * @param image the metadata from before the replicas were asked
    * @param newest for each partition that is not served, the replica that loses the fewest records.
-   * This includes a partition whose leader waits for a comparison of its log
+   *     This includes a partition whose leader waits for a comparison of its log
    */
   public record Comparison(ClusterImage image, Map<TopicPartition, Choice> newest) {
     public Comparison {
@@ -61,6 +63,7 @@ public record ElectLeaders(
 
   /**
    * The replica that an unclean election elects.
+   *
    * @param leaderEpoch the epoch of its last readable record
    * @param isDamaged whether its log lacks records, so that it must be salvaged before it serves
    */
@@ -164,7 +167,10 @@ public record ElectLeaders(
       Choice newest = choice.get();
       return newest.isDamaged() || before.healthOf(newest.broker()) != ReplicaHealth.INTACT
           ? change.get().electDamagedReplica(newest.broker(), newest.leaderEpoch()).electedRecord()
-          : change.get().electWithPossibleLoss(newest.broker(), newest.leaderEpoch()).electedRecord();
+          : change
+              .get()
+              .electWithPossibleLoss(newest.broker(), newest.leaderEpoch())
+              .electedRecord();
     }
     return change
         .get()
@@ -173,7 +179,10 @@ public record ElectLeaders(
         .or(() ->
             lastResortReplica(elections, before)
                 .flatMap(broker ->
-                    change.get().electDamagedReplica(broker, before.leaderEpoch()).electedRecord()));
+                    change
+                        .get()
+                        .electDamagedReplica(broker, before.leaderEpoch())
+                        .electedRecord()));
   }
 
   /**
@@ -208,6 +217,7 @@ public record ElectLeaders(
 
   /**
    * The result of a requested election for one partition.
+   *
    * @param message why there was no election; empty on success
    */
   public record Result(TopicPartition partition, Errors error, Optional<String> message) {}

@@ -17,6 +17,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * The command that elects the replica with the newest remaining records after a restore from older
  * copies. All replicas have reported their logs by then.
+ *
  * @param restored the brokers that report that no newer files than theirs exist
  */
 public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
@@ -28,6 +29,7 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
 
   /**
    * The replica of one partition that has the newest records.
+   *
    * @param partitionEpoch the epoch of the partition state in which the replicas were compared
    * @param leaderEpoch the epoch of the replica's last record
    */

@@ -110,11 +110,13 @@ public final class Elections {
    * leadership never moves from one full directory to another, and never in circles.
    */
   List<Integer> bestLeaderCandidates(List<Integer> online, IntFunction<Uuid> directoryOf) {
-    List<Integer> withSpace = filterUnlessNoneMatch(online, broker -> hasRoom(broker, directoryOf.apply(broker)));
+    List<Integer> withSpace =
+        filterUnlessNoneMatch(online, broker -> hasRoom(broker, directoryOf.apply(broker)));
     return filterUnlessNoneMatch(withSpace, broker -> !isInMaintenance(broker));
   }
 
-  private static List<Integer> filterUnlessNoneMatch(List<Integer> brokers, Predicate<Integer> condition) {
+  private static List<Integer> filterUnlessNoneMatch(
+      List<Integer> brokers, Predicate<Integer> condition) {
     List<Integer> some = brokers.stream().filter(condition).toList();
     return some.isEmpty() ? brokers : some;
   }
@@ -156,12 +158,13 @@ public final class Elections {
 
   /**
    * Describes how a broker has restarted, compared with its last run.
+   *
    * @param cause the cause of the restart, whose node is the broker
    * @param directories the directories that it still has; empty if that is not known
    * @param isOld whether the files in a directory are older than the broker's last run
    * @param crashed whether the last run ended without a clean shutdown
    * @param unflushed the topics that may have acknowledged records before they were fsynced; empty
-   * if any topic may have
+   *     if any topic may have
    * @param unheard the brokers that have sent no heartbeat since this controller became active
    */
   public record Restart(
@@ -175,13 +178,17 @@ public final class Elections {
   /**
    * Returns the partition changes for a broker that has restarted, and may have lost records or
    * directories. It loses its leaderships and leaves the ISRs, and in addition:
+   *
    * <ul>
-   * <li>A replica whose directory is gone, or which crashed with a topic that does not fsync each
-   * record, is not eligible. If it is the last in the ISR, it leads once its directory is back.
-   * <li>A replica with older files leads only by an unclean election, even as the last in the ISR.
-   * <li>A replica that has crashed leads only after a comparison with the others. If no other
-   * member of the ISR has sent a heartbeat either, they have probably all crashed. The ISR then
-   * stays as it is and loses its leader, so that all members take part in the comparison.
+   *   <li>A replica whose directory is gone, or which crashed with a topic that does not fsync each
+   *       record, is not eligible. If it is the last in the ISR, it leads once its directory is
+   *       back.
+   *   <li>A replica with older files leads only by an unclean election, even as the last in the
+   *       ISR.
+   *   <li>A replica that has crashed leads only after a comparison with the others. If no other
+   *       member of the ISR has sent a heartbeat either, they have probably all crashed. The ISR
+   *       then stays as it is and loses its leader, so that all members take part in the
+   *       comparison.
    * </ul>
    */
   public List<MetadataRecord> afterRestart(Restart restart) {
@@ -273,6 +280,7 @@ public final class Elections {
    * unclean.leader.election.enable. Replicas leave the ELR where records can now be acknowledged
    * without them. Leaderless partitions get a leader where unclean elections are now allowed.
    * Reassignments complete where enough replicas are now in sync.
+   *
    * <p>A higher minimum raises the partition epoch where the ELR is not empty. A leader applies the
    * response to an ISR expansion at once. With the old minimum it would then acknowledge records
    * that the ELR lacks, so its proposals are refused until it knows the new one.
@@ -371,7 +379,8 @@ public final class Elections {
     brokers.forEach(broker -> directories.put(broker, newDirectory(broker)));
     IntFunction<Uuid> directoryOf =
         broker -> directories.getOrDefault(broker, PartitionImage.UNASSIGNED);
-    List<Integer> isr = filterUnlessNoneMatch(active, broker -> hasRoom(broker, directoryOf.apply(broker)));
+    List<Integer> isr =
+        filterUnlessNoneMatch(active, broker -> hasRoom(broker, directoryOf.apply(broker)));
     return Optional.of(
         new PartitionImage(
             brokers,

@@ -22,35 +22,38 @@ import org.apache.kafka.common.Uuid;
  * that the following rules always hold. A replica is <em>possibly incomplete</em> if it may lack
  * acknowledged records: it has lost unsynced data or its directory, has older files, or needs a
  * repair.
+ *
  * <ul>
- * <li>A change is recorded with its causes.
- * <li>The leader is in the ISR and online, or there is none. A leader keeps leading while that is
- * so. Otherwise the first assigned replica leads that is in sync and online. Next comes an in-sync
- * replica whose broker is about to stop or has a hung disk. Next comes the first replica of the ELR
- * (KIP-966), which is then alone in the ISR. Last, if the topic allows unclean elections, comes the
- * first online replica of the last ISR, or else of all. That replica may lack acknowledged records.
- * After a restore of the cluster metadata, all replicas are compared first.
- * <li>A replica whose directory is full does not lead if an in-sync replica has free space, even if
- * it already leads or is preferred. The same goes for a broker in maintenance.
- * <li>If the leader is online, the whole ISR is online. If no replica can lead, the ISR stays as it
- * is, and is never empty. If all its members are possibly incomplete, the ELR becomes the ISR.
- * Without an ELR, the partition records that its ISR may have older files for as long as it has no
- * leader.
- * <li>While the ISR is smaller than {@code min.insync.replicas}, nothing is acknowledged. So the
- * replicas that were in sync before still have all acknowledged records: they are the ELR.
- * <li>The partition epoch grows with each change, and with each proposal of a leader. The leader
- * epoch grows with each change of the leader, when an assigned replica is removed, and when a
- * replica is corrupt, so that no leader relies on that replica's earlier position.
- * <li>A replica that has crashed does not lead until {@link ElectCompared} has compared it with the
- * others. While such a replica is online, the topic's setting starts no unclean election.
- * <li>A replica that needs a repair does not lead, and is in neither the ISR nor the ELR if another
- * replica is. Its broker's report or an operator's unclean election changes its health. Each change
- * of the health begins a new generation.
- * <li>A reassignment is complete when all added replicas are in sync, and at least {@code
- * min.insync.replicas} of those that stay. If there will be fewer replicas than before, all that
- * stay must be in sync. A possibly incomplete replica does not count, and after a restore all
- * replicas are such.
+ *   <li>A change is recorded with its causes.
+ *   <li>The leader is in the ISR and online, or there is none. A leader keeps leading while that is
+ *       so. Otherwise the first assigned replica leads that is in sync and online. Next comes an
+ *       in-sync replica whose broker is about to stop or has a hung disk. Next comes the first
+ *       replica of the ELR (KIP-966), which is then alone in the ISR. Last, if the topic allows
+ *       unclean elections, comes the first online replica of the last ISR, or else of all. That
+ *       replica may lack acknowledged records. After a restore of the cluster metadata, all
+ *       replicas are compared first.
+ *   <li>A replica whose directory is full does not lead if an in-sync replica has free space, even
+ *       if it already leads or is preferred. The same goes for a broker in maintenance.
+ *   <li>If the leader is online, the whole ISR is online. If no replica can lead, the ISR stays as
+ *       it is, and is never empty. If all its members are possibly incomplete, the ELR becomes the
+ *       ISR. Without an ELR, the partition records that its ISR may have older files for as long as
+ *       it has no leader.
+ *   <li>While the ISR is smaller than {@code min.insync.replicas}, nothing is acknowledged. So the
+ *       replicas that were in sync before still have all acknowledged records: they are the ELR.
+ *   <li>The partition epoch grows with each change, and with each proposal of a leader. The leader
+ *       epoch grows with each change of the leader, when an assigned replica is removed, and when a
+ *       replica is corrupt, so that no leader relies on that replica's earlier position.
+ *   <li>A replica that has crashed does not lead until {@link ElectCompared} has compared it with
+ *       the others. While such a replica is online, the topic's setting starts no unclean election.
+ *   <li>A replica that needs a repair does not lead, and is in neither the ISR nor the ELR if
+ *       another replica is. Its broker's report or an operator's unclean election changes its
+ *       health. Each change of the health begins a new generation.
+ *   <li>A reassignment is complete when all added replicas are in sync, and at least {@code
+ *       min.insync.replicas} of those that stay. If there will be fewer replicas than before, all
+ *       that stay must be in sync. A possibly incomplete replica does not count, and after a
+ *       restore all replicas are such.
  * </ul>
+ *
  * <p>For a single use by one thread.
  */
 public final class PartitionChange {
@@ -95,6 +98,7 @@ public final class PartitionChange {
 
   /**
    * Starts a change of an existing partition.
+   *
    * @param trigger the event that makes the controller change the partition
    * @throws IllegalArgumentException if the topic has no partition with this number
    */
@@ -132,8 +136,9 @@ public final class PartitionChange {
 
   /**
    * Sets the partition's replica assignment.
+   *
    * @param all all replicas, the preferred leader first, including those that are being added or
-   * removed
+   *     removed
    */
   public PartitionChange assign(List<Integer> all, List<Integer> added, List<Integer> toBeRemoved) {
     replicas = List.copyOf(all);
@@ -219,8 +224,9 @@ public final class PartitionChange {
   /**
    * Makes the replica with the newest remaining records the only member of the ISR, and the leader
    * if it can be. The leader epoch jumps, because acknowledged records may be lost.
+   *
    * @param epoch the leader epoch of the replica's last record, which may be newer than the epoch
-   * in the cluster metadata
+   *     in the cluster metadata
    */
   PartitionChange electWithPossibleLoss(int broker, int epoch) {
     before.isr().forEach(this::markPossiblyIncomplete);
@@ -238,6 +244,7 @@ public final class PartitionChange {
   /**
    * Elects a damaged replica with the records that it can still read, and marks all other replicas
    * to be copied again.
+   *
    * @param epoch the leader epoch of the replica's last record
    */
   PartitionChange electDamagedReplica(int broker, int epoch) {
@@ -403,7 +410,8 @@ public final class PartitionChange {
     }
     return filterBrokers(
         replicas,
-        broker -> before.isInIsrOrElr(broker) && !inSync.contains(broker) && !mayLackRecords(broker));
+        broker ->
+            before.isInIsrOrElr(broker) && !inSync.contains(broker) && !mayLackRecords(broker));
   }
 
   private void completeReassignment() {
@@ -411,12 +419,14 @@ public final class PartitionChange {
       return;
     }
     List<Integer> target = filterBrokers(replicas, broker -> !removing.contains(broker));
-    List<Integer> inSync = filterBrokers(isr, broker -> target.contains(broker) && !mayLackRecords(broker));
+    List<Integer> inSync =
+        filterBrokers(isr, broker -> target.contains(broker) && !mayLackRecords(broker));
     // With fewer replicas than before, a replica that is down would leave too few in the ISR.
     boolean fewer = target.size() < replicas.size() - adding.size();
     List<Integer> awaited = fewer ? target : filterBrokers(target, adding::contains);
     int enough =
-        PartitionImage.effectiveMinIsr(elections.rules(topic).minInsyncReplicas(), target, List.of());
+        PartitionImage.effectiveMinIsr(
+            elections.rules(topic).minInsyncReplicas(), target, List.of());
     if (inSync.size() >= enough && inSync.containsAll(awaited)) {
       replicas = target;
       isr = inSync;

@@ -45,7 +45,8 @@ public final class RestoredMetadata {
    * Returns the change that makes a partition leaderless until the logs of all its replicas have
    * been compared.
    */
-  public static MetadataRecord.LeaderAndIsr changeToAwaitComparison(int partition, PartitionImage state) {
+  public static MetadataRecord.LeaderAndIsr changeToAwaitComparison(
+      int partition, PartitionImage state) {
     return new MetadataRecord.LeaderAndIsr(
         partition,
         PartitionImage.NO_LEADER,

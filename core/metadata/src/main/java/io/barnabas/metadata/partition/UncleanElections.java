@@ -16,6 +16,7 @@ public final class UncleanElections {
   /**
    * Counts the unclean elections in metadata records: the partitions whose new leader was corrupt,
    * or was in neither the ISR nor the ELR.
+   *
    * @param before the image on which the records were decided
    */
   public static int countIn(List<MetadataRecord> records, ClusterImage before) {

@@ -1,5 +1,6 @@
 /**
  * Owns leader election, the ISR, the ELR and the data directories of replicas.
+ *
  * <p>Each command builds a {@link io.barnabas.metadata.partition.PartitionChange} for each affected
  * partition. That class enforces the invariants: the leader is in the ISR, the ISR is never empty,
  * epochs only grow, and a replica that may lack acknowledged records leads only after a comparison

@@ -18,6 +18,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 /**
  * The command that sets and removes the quotas of users, client IDs and IP addresses. Each entity
  * is decided separately, and its quotas are changed atomically.
+ *
  * <p>If a request alters one entity twice, Kafka applies the first alteration but responds that it
  * was refused; this command applies neither. Host names are not resolved.
  */
@@ -80,12 +81,14 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
 
   /**
    * The change of one quota.
+   *
    * @param value the new value; empty removes the quota
    */
   public record Op(String key, Optional<Double> value) {}
 
   /**
    * The result of altering one entity's quotas.
+   *
    * @param message why the alteration was refused; empty on success
    */
   public record EntityResult(ClientQuotaEntity entity, Errors error, Optional<String> message) {}

@@ -11,6 +11,7 @@ import org.pcollections.PMap;
 /**
  * The quota that applies to a client. All clients with the same user and client ID share it, as far
  * as these are present.
+ *
  * @param key the quota's name, such as producer_byte_rate
  * @param user empty if all users share the quota
  * @param clientId empty if all client IDs share the quota

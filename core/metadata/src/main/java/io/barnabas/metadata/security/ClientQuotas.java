@@ -83,6 +83,7 @@ public final class ClientQuotas {
 
   /**
    * Validates a quota entity, and returns the names and types of the quotas that it can have.
+   *
    * @throws InvalidRequestException if the entity is invalid
    */
   static Keys keysFor(ClientQuotaEntity entity) {
@@ -117,6 +118,7 @@ public final class ClientQuotas {
 
   /**
    * Returns the quotas of the entities that match all components of a filter.
+   *
    * @param strict whether to exclude entities that have components which the filter lacks
    * @throws InvalidRequestException if the components cannot be combined
    * @throws UnsupportedVersionException if an entity type is unknown

@@ -23,6 +23,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * The command that adds ACLs, each decided separately. An ACL that already exists is not added
  * again.
+ *
  * @param newIds supplies an ID for each new ACL
  */
 public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
@@ -77,6 +78,7 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
 
   /**
    * The result of creating one ACL.
+   *
    * @param message why it was refused; empty on success
    */
   public record Result(Errors error, Optional<String> message) {}

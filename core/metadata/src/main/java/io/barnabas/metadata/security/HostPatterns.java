@@ -35,6 +35,7 @@ public final class HostPatterns {
   /**
    * Validates the host of an ACL. Any non-empty text is accepted, but a text with a slash must be a
    * valid CIDR range.
+   *
    * @throws InvalidRequestException with a message for the client
    */
   static void validate(String host) {
@@ -61,6 +62,7 @@ public final class HostPatterns {
 
   /**
    * Returns whether the host of an ACL matches a client's address.
+   *
    * @param host * for all, an address, or a range such as 10.0.0.0/8
    * @param address the client's IP address, as text
    */

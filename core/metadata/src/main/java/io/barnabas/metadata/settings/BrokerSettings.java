@@ -9,10 +9,11 @@ import org.apache.kafka.common.config.ConfigDef;
 
 /**
  * Describes which broker settings can be changed through the cluster metadata.
+ *
  * @param changeable the settings that can be changed while brokers run
  * @param atStart the names of all other settings, which are read only at startup
  * @param nearest maps a name and a value that Kafka accepts but Barnabas does not to the value that
- * is used instead; other values are returned unchanged
+ *     is used instead; other values are returned unchanged
  */
 public record BrokerSettings(
     ConfigDef changeable, Set<String> atStart, BinaryOperator<String> nearest) {
@@ -69,7 +70,8 @@ public record BrokerSettings(
     List<String> sentences = new ArrayList<>();
     if (!known.isEmpty()) {
       sentences.add(
-          "Cannot update these configs dynamically: %s%s.".formatted(firstFewNames(known), remainingCountText(known))
+          "Cannot update these configs dynamically: %s%s."
+                  .formatted(firstFewNames(known), remainingCountText(known))
               + " Set them in the brokers' files, and restart the brokers.");
     }
     firstFewNames(known).stream()
@@ -83,7 +85,8 @@ public record BrokerSettings(
     }
     Set<String> unknown = new TreeSet<>(names);
     unknown.removeAll(known);
-    firstFewNames(unknown).forEach(name -> sentences.add(SimilarName.unknownSettingMessage(name, all)));
+    firstFewNames(unknown)
+        .forEach(name -> sentences.add(SimilarName.unknownSettingMessage(name, all)));
     if (unknown.size() > MAX_NAMED) {
       sentences.add("Nor are there %s others.".formatted(unknown.size() - MAX_NAMED));
     }

@@ -46,6 +46,7 @@ public final class ClientMetricsSettings {
 
   /**
    * A subscription to the metrics of some clients.
+   *
    * @param metrics the prefixes of the metrics' names; {@code *} stands for all
    * @param match a pattern for each client attribute that is tested; all must match
    */
@@ -105,6 +106,7 @@ public final class ClientMetricsSettings {
 
   /**
    * Validates the settings of a client metrics subscription.
+   *
    * @throws InvalidRequestException if a setting is unknown or the interval is out of bounds
    * @throws InvalidConfigurationException if another value is invalid
    */

@@ -67,9 +67,10 @@ public final class GroupSettings {
   /**
    * Validates all settings of a group. If changed bounds exclude a stored setting, the next change
    * of the group must correct or remove it.
+   *
    * @param bounds the node's bounds
    * @throws InvalidConfigurationException if a setting is unknown or its value is invalid, with a
-   * message for the client
+   *     message for the client
    */
   public static void validate(Map<String, String> own, GroupBounds bounds) {
     for (String name : new TreeMap<>(own).keySet()) {

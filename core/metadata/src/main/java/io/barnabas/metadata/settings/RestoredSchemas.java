@@ -13,6 +13,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * What the schema registry must know about a restore from the bucket. The source cluster may have
  * registered schemas after its last backup, and tiered records may carry their IDs, so those IDs
  * must not be reused.
+ *
  * @param endOffset the end offset of the restored records in {@code _schemas}; 0 if there are none
  * @param skippedIds how many IDs the registry skips before its first change
  */

@@ -47,6 +47,7 @@ public final class SchemasProtection {
 
   /**
    * Throws if the topic is the protected {@code _schemas} topic.
+   *
    * @param change describes the refused change as the start of a sentence, such as "Deleting it"
    * @throws PolicyViolationException with a message for the operator
    */

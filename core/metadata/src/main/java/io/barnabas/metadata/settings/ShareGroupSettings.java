@@ -64,6 +64,7 @@ public final class ShareGroupSettings {
   /**
    * Refuses settings of a topic or group that need share groups, if the cluster's feature level is
    * too low for them.
+   *
    * @throws InvalidConfigurationException if the cluster may have nodes without share groups
    */
   public static void checkLevel(ClusterImage image, Map<String, String> settings) {

@@ -25,7 +25,9 @@ public final class SimilarName {
         // Each extra letter is one edit. So even a very long name is compared with few others.
         .filter(each -> Math.abs(name.length() - each.length()) <= maxEdits)
         .filter(each -> editDistance(name, each) <= maxEdits)
-        .min(Comparator.comparingInt((String each) -> editDistance(name, each)).thenComparing(e -> e));
+        .min(
+            Comparator.comparingInt((String each) -> editDistance(name, each))
+                .thenComparing(e -> e));
   }
 
   /**

@@ -50,6 +50,7 @@ public final class TieredTopicSettings {
   /**
    * Checks a change of a topic's settings against the rules of tiered storage. Each setting must
    * already be valid by itself.
+   *
    * @param before the previous settings; empty for a new topic
    * @throws InvalidConfigurationException with a message for the client
    */
@@ -104,7 +105,8 @@ public final class TieredTopicSettings {
     ClusterImage after = disabled.isEmpty() ? image : image.apply(decided);
     for (Uuid id : disabled) {
       TopicImage topic = after.topicById(id).orElseThrow();
-      records.addAll(topic.recordsToRaiseLeaderEpochs(Cause.Type.TIERING_DISABLED, (_, epoch) -> epoch + 1));
+      records.addAll(
+          topic.recordsToRaiseLeaderEpochs(Cause.Type.TIERING_DISABLED, (_, epoch) -> epoch + 1));
     }
     return records;
   }
@@ -160,7 +162,8 @@ public final class TieredTopicSettings {
     return Boolean.parseBoolean(settings.getOrDefault(name, "").trim());
   }
 
-  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency of this module.
+  @SuppressWarnings(
+      "AnnotateFormatMethod") // Error Prone's annotations are not a dependency of this module.
   private static void require(boolean holds, String sentence, Object... values) {
     if (!holds) {
       throw new InvalidConfigurationException(sentence.formatted(values));

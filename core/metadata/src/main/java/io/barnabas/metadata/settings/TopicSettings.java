@@ -79,7 +79,9 @@ public final class TopicSettings {
     for (String name : new TreeMap<>(own).keySet()) {
       if (!DEFINITIONS.configKeys().containsKey(name)) {
         throw new InvalidConfigurationException(
-            "Unknown topic config name: " + name + suggestedName(name).map(" (%s?)"::formatted).orElse(""));
+            "Unknown topic config name: "
+                + name
+                + suggestedName(name).map(" (%s?)"::formatted).orElse(""));
       }
     }
     try {
@@ -130,6 +132,7 @@ public final class TopicSettings {
    * Validates a topic's settings, including the special rules for internal topics. For example,
    * groups and transactions rely on their records being on disk, so an internal topic cannot defer
    * fsyncs.
+   *
    * @throws InvalidConfigurationException with a message for the client
    */
   public static void validate(
@@ -181,6 +184,7 @@ public final class TopicSettings {
 
   /**
    * Returns the effective values of all settings of a topic, sorted by name.
+   *
    * @param own the topic's own settings
    * @param inherited the values for settings that the topic does not have
    */
@@ -211,6 +215,7 @@ public final class TopicSettings {
   /**
    * Returns the effective value of a topic setting: the topic's own, or else the inherited one, or
    * else the default.
+   *
    * @throws IllegalArgumentException if there is no such setting
    */
   public static String valueOf(

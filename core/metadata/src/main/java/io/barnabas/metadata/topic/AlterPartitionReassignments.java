@@ -33,13 +33,15 @@ public record AlterPartitionReassignments(
 
   /**
    * The requested replicas of one partition.
+   *
    * @param replicas the target brokers, the preferred leader first. Empty stands for the protocol's
-   * null, which cancels the reassignment
+   *     null, which cancels the reassignment
    */
   public record Target(TopicPartition partition, Optional<List<Integer>> replicas) {}
 
   /**
    * The result of starting or cancelling one partition's reassignment.
+   *
    * @param message why it was refused; empty on success
    */
   public record Result(TopicPartition partition, Errors error, Optional<String> message) {}

@@ -29,14 +29,16 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, Partit
 
   /**
    * The request to add partitions to one topic.
+   *
    * @param partitions the total number of partitions afterwards
    * @param assignments the brokers of each new partition, the preferred leader first; empty lets
-   * the controller choose
+   *     the controller choose
    */
   public record Growth(String topic, int partitions, Optional<List<List<Integer>>> assignments) {}
 
   /**
    * The result of adding partitions to one topic.
+   *
    * @param message why it was refused; empty on success
    */
   public record TopicResult(String topic, Errors error, Optional<String> message) {}

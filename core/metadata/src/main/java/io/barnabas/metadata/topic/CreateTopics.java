@@ -13,6 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The command that creates topics. A refused topic does not stop the others.
+ *
  * @param validateOnly whether to validate only, and change nothing
  * @param ids supplies the IDs of new topics; reserved IDs are skipped
  */
@@ -38,9 +39,10 @@ public record CreateTopics(
 
   /**
    * A topic that a client requests to create.
+   *
    * @param partitions the number of partitions; -1 for the default, or if assignments are given
    * @param replicationFactor the number of replicas; -1 for the default, or if assignments are
-   * given
+   *     given
    * @param assignments the brokers of all partitions, or empty to let the controller choose
    * @param configs the topic's own settings; an empty value stands for the protocol's null
    */
@@ -65,6 +67,7 @@ public record CreateTopics(
 
   /**
    * The result of creating one topic.
+   *
    * @param id the topic's ID; empty if it was refused or only validated
    * @param message why it was refused; empty on success
    * @param partitions the number of partitions; -1 if refused

@@ -41,6 +41,7 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
 
   /**
    * Identifies a topic to delete by either its name or its ID.
+   *
    * @param id {@link Uuid#ZERO_UUID} if the name is given
    */
   public record Named(Optional<String> name, Uuid id) {
@@ -55,6 +56,7 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
 
   /**
    * The result of deleting one topic.
+   *
    * @param name empty if the request gave an unknown ID
    * @param id {@link Uuid#ZERO_UUID} if the request gave an unknown name
    * @param message why the deletion was refused; empty on success

@@ -21,9 +21,10 @@ public final class ManualAssignment {
   /**
    * Validates the brokers that a client has assigned to one partition: they must be registered,
    * distinct and able to take a replica.
+   *
    * @param present the brokers that already have replicas of the partition
    * @param expectedReplicas the number of replicas of the topic's other partitions; -1 if any
-   * number is allowed
+   *     number is allowed
    * @throws InvalidReplicaAssignmentException with a message for the client
    */
   public static void check(
@@ -75,6 +76,7 @@ public final class ManualAssignment {
   /**
    * Returns the initial state of a new partition on these brokers. It has no records, so all active
    * brokers are in sync, and normally the first of them leads.
+   *
    * @throws InvalidReplicaAssignmentException if none of the brokers is active
    */
   static PartitionImage newPartition(Elections elections, int number, List<Integer> brokers) {

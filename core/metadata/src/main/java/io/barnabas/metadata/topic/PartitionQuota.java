@@ -24,8 +24,9 @@ public interface PartitionQuota {
 
   /**
    * Charges the partitions of one topic to the client's quota.
+   *
    * @throws ThrottlingQuotaExceededException if the client must wait, in which case nothing is
-   * charged
+   *     charged
    */
   void charge(int partitions);
 }

@@ -15,6 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * A topic that continues a topic of another cluster, and so has a predetermined ID and leader
  * epochs. It is validated and placed like a topic that a client creates.
+ *
  * @param leaderEpochs the initial leader epoch of each partition
  */
 public record PresetTopic(String name, Uuid id, List<Integer> leaderEpochs) {
@@ -72,7 +73,9 @@ public record PresetTopic(String name, Uuid id, List<Integer> leaderEpochs) {
   private MetadataRecord withEpoch(MetadataRecord record) {
     return record instanceof MetadataRecord.PartitionAdded(_, int number, PartitionImage state)
         ? new MetadataRecord.PartitionAdded(
-            id, number, state.withLeaderAndIsr(state.changeToLeaderEpoch(number, leaderEpochs.get(number))))
+            id,
+            number,
+            state.withLeaderAndIsr(state.changeToLeaderEpoch(number, leaderEpochs.get(number))))
         : record;
   }
 }

@@ -10,9 +10,10 @@ import java.util.Set;
 /**
  * The replica assignment of a partition that is being moved. During the move, both the old and the
  * new brokers have replicas.
+ *
  * @param replicas all replicas; the target replicas come first, in the requested order
  * @param adding the brokers that had no replica before the first reassignment that is still in
- * progress
+ *     progress
  * @param removing the brokers that lose their replica when the reassignment is complete
  */
 public record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {

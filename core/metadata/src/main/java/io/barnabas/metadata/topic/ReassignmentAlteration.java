@@ -160,7 +160,9 @@ final class ReassignmentAlteration {
                   + " leader election.")
               .formatted(name.topic(), name.partition()));
     }
-    return change.setIsr(List.of(original.getFirst())).setElectionType(PartitionChange.Election.UNCLEAN);
+    return change
+        .setIsr(List.of(original.getFirst()))
+        .setElectionType(PartitionChange.Election.UNCLEAN);
   }
 
   private static List<Integer> intersection(List<Integer> brokers, List<Integer> among) {

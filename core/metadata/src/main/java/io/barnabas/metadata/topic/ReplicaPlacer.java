@@ -15,6 +15,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  * partition are spread over as many racks as possible, and no rack gets two more of them than
  * another that still has a free broker. Brokers without a rack count as one rack. In each round the
  * followers shift by one broker, so that many brokers share the leaderships of a broker that fails.
+ *
  * <p>Brokers whose data directories are all cordoned get nothing. Brokers that are fenced, are
  * stopping or have a hung disk lead nothing, and get replicas only if there are too few others.
  */
@@ -76,11 +77,12 @@ public final class ReplicaPlacer {
 
   /**
    * Returns the brokers for each of some new partitions, with the preferred leader first.
+   *
    * @param firstPlace the round-robin index of the first partition's leader, taken modulo the
-   * number of brokers
+   *     number of brokers
    * @param firstPartition the number of the first partition
    * @throws InvalidReplicationFactorException if there are fewer brokers than replicas, or none is
-   * active
+   *     active
    */
   public List<List<Integer>> place(
       int firstPlace, int firstPartition, int partitions, int replicationFactor) {

@@ -44,7 +44,8 @@ class ClusterDefaultsTest {
   }
 
   private static ClusterImage activated(ClusterImage image, Optional<String> file) {
-    List<MetadataRecord> records = ClusterDefaults.recordsAtActivation(image, file, Optional.empty());
+    List<MetadataRecord> records =
+        ClusterDefaults.recordsAtActivation(image, file, Optional.empty());
     return records.isEmpty() ? image : image.apply(records);
   }
 
@@ -99,7 +100,8 @@ class ClusterDefaultsTest {
     assertThat(minimum(bootstrapped)).contains("1");
     ClusterImage three = with(with(with(bootstrapped, 1), 2), 3);
     assertThat(minimum(three)).contains("1");
-    assertThat(ClusterDefaults.recordsAtActivation(three, Optional.of("3"), Optional.empty())).isEmpty();
+    assertThat(ClusterDefaults.recordsAtActivation(three, Optional.of("3"), Optional.empty()))
+        .isEmpty();
   }
 
   @Test
@@ -121,7 +123,8 @@ class ClusterDefaultsTest {
   void whetherElectionsMayBeUncleanIsWhatTheFirstActiveControllersFileSays() {
     ClusterImage image = Partitions.cluster("ffaa", "123 isr 1 led by -", Map.of());
     ClusterImage next =
-        image.apply(ClusterDefaults.recordsAtActivation(image, Optional.of("1"), Optional.of("true")));
+        image.apply(
+            ClusterDefaults.recordsAtActivation(image, Optional.of("1"), Optional.of("true")));
     assertThat(Partitions.show(next)).isEqualTo("123 isr 3 led by 3");
     assertThat(ClusterDefaults.recordsAtActivation(next, Optional.empty(), Optional.of("false")))
         .isEmpty();

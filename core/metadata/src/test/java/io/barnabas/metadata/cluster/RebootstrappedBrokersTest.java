@@ -37,7 +37,8 @@ class RebootstrappedBrokersTest {
     for (int id = 1; id <= 3; id++) {
       BrokerImage broker = image.broker(id).orElseThrow();
       directories.add(
-          new MetadataRecord.BrokerRegistered(broker.withDirectories(List.of(directory(id)), List.of())));
+          new MetadataRecord.BrokerRegistered(
+              broker.withDirectories(List.of(directory(id)), List.of())));
     }
     PartitionImage known = Partitions.of(image);
     directories.add(
@@ -116,7 +117,9 @@ class RebootstrappedBrokersTest {
     Collections.shuffle(order, random);
     ClusterImage image = bootstrapped("123 isr 23 led by 2");
     for (int broker : order) {
-      assertThat(RebootstrappedBrokers.waitsForGivenUpBrokers(image, Partitions.of(image)) || broker == 1)
+      assertThat(
+              RebootstrappedBrokers.waitsForGivenUpBrokers(image, Partitions.of(image))
+                  || broker == 1)
           .as("%s is awaited", broker)
           .isTrue();
       image =

@@ -200,7 +200,8 @@ class ClusterHistoryTest {
       try {
         ClusterHistory read = MetadataSnapshot.decode(bytes).history();
         assertThat(
-                Stream.concat(read.nodeEvents(), read.partitionEvents(_ -> true, OptionalInt.empty()))
+                Stream.concat(
+                        read.nodeEvents(), read.partitionEvents(_ -> true, OptionalInt.empty()))
                     .map(StoredEvent::event)
                     .toList())
             .hasSizeLessThanOrEqualTo(10);

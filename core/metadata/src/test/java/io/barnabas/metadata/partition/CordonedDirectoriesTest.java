@@ -30,7 +30,9 @@ class CordonedDirectoriesTest {
     ClusterImage image = Clusters.ofBrokers(2);
     MetadataRecord.BrokerImage broker = image.broker(1).orElseThrow();
     return image.apply(
-        List.of(new MetadataRecord.BrokerRegistered(broker.withDirectories(List.of(FIRST, SECOND), List.of()))));
+        List.of(
+            new MetadataRecord.BrokerRegistered(
+                broker.withDirectories(List.of(FIRST, SECOND), List.of()))));
   }
 
   private static ClusterImage cordon(ClusterImage image, List<Uuid> directories) {

@@ -44,7 +44,8 @@ class ElectNewestTest {
 
   @Test
   void theNewestReplicaLeadsAloneAtFirst() {
-    ClusterImage restored = Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", TWO_IN_SYNC);
+    ClusterImage restored =
+        Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", TWO_IN_SYNC);
     assertThat(Partitions.show(elect(restored, 1, 7))).isEqualTo("123 isr 1 led by 1");
   }
 
@@ -96,7 +97,8 @@ class ElectNewestTest {
   }
 
   private static ClusterImage withDirectories(ClusterImage image, Uuid... directories) {
-    BrokerImage broker = image.broker(1).orElseThrow().withDirectories(List.of(directories), List.of());
+    BrokerImage broker =
+        image.broker(1).orElseThrow().withDirectories(List.of(directories), List.of());
     return image.apply(List.of(new MetadataRecord.BrokerRegistered(broker)));
   }
 
@@ -119,7 +121,8 @@ class ElectNewestTest {
   @Test
   void brokersThatMayComeBackWithAllRecordsAreNamed() {
     ClusterImage image = Partitions.cluster("aaff", "123 isr 3 elr 2 led by -", TWO_IN_SYNC);
-    assertThat(ElectNewest.awaitedBrokers(image, Partitions.of(image), Set.of())).containsExactly(3, 2);
+    assertThat(ElectNewest.awaitedBrokers(image, Partitions.of(image), Set.of()))
+        .containsExactly(3, 2);
     ClusterImage older = Partitions.cluster("aaaa", "123 isr 3 olderFiles led by -", TWO_IN_SYNC);
     assertThat(ElectNewest.awaitedBrokers(older, Partitions.of(older), Set.of(3))).isEmpty();
   }

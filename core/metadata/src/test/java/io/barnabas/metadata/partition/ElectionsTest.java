@@ -132,7 +132,8 @@ class ElectionsTest {
     "affa, 123 isr 1 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 1 led by 1",
     // Who was in sync last rather than who was not, if it is there.
     "aaaa, 123 isr 3 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 3 led by 3",
-    "aafa, 123 isr 32 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 2 led by 2",
+    "aafa, 123 isr 32 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 2 led by"
+        + " 2",
     "aafa, 123 isr 3 olderFiles led by -, unclean.leader.election.enable, true, 123 isr 1 led by 1",
     "affa, 123 isr 3 elr 2 led by -, unclean.leader.election.enable, false, 123 isr 3 elr 2 led by"
         + " -",
@@ -343,7 +344,8 @@ class ElectionsTest {
     // There is nobody who may hold more.
     "ffff, 123 isr 1 led by -, 123 isr 1 led by 1",
   })
-  void aCrashedReplicaDoesNotLeadWhileAnotherHasAllRecords(String brokers, String before, String after) {
+  void aCrashedReplicaDoesNotLeadWhileAnotherHasAllRecords(
+      String brokers, String before, String after) {
     ClusterImage image =
         Partitions.cluster(
             brokers, before, Map.of("min.insync.replicas", "2", "flush.messages", "10000"));

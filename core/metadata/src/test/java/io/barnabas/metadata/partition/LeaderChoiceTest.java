@@ -32,7 +32,10 @@ class LeaderChoiceTest {
     for (int broker : Partitions.digits(inMaintenance)) {
       image =
           image.apply(
-              image.balancer().recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, broker), true).toList());
+              image
+                  .balancer()
+                  .recordsToSetMark(new Mark(Mark.Kind.MAINTENANCE, broker), true)
+                  .toList());
     }
     assertThat(Partitions.of(fence(image, 1)).leader()).isEqualTo(leader);
   }

@@ -210,7 +210,8 @@ class ReplicaHealthTest {
     begin(4, "aaaa", "12 isr 1 led by 1");
     report(1, REPAIRED, partition().versionOf(1));
     report(2, CORRUPT, partition().versionOf(2));
-    var withNewDisk = image.broker(1).orElseThrow().withDirectories(List.of(new Uuid(8, 2)), List.of());
+    var withNewDisk =
+        image.broker(1).orElseThrow().withDirectories(List.of(new Uuid(8, 2)), List.of());
     apply(List.of(new MetadataRecord.BrokerRegistered(withNewDisk)));
     apply(new Elections(image).changesAfterBrokerChange(1, Causes.of(Cause.Type.DISK_FAILED, 1)));
     electUncleanly();

@@ -23,12 +23,17 @@ class RestoredMetadataTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"123 isr 23 led by 2", "123 isr 2 elr 3 led by -", "123 isr 3 olderFiles led by -"})
+      strings = {
+        "123 isr 23 led by 2",
+        "123 isr 2 elr 3 led by -",
+        "123 isr 3 olderFiles led by -"
+      })
   void noReplicaLeadsBeforeAllWereCompared(String before) {
     ClusterImage image = restored(before);
     assertThat(Partitions.show(image)).isEqualTo("123 isr 123 olderFiles led by -");
     assertThat(RestoredMetadata.isAwaitingComparison(Partitions.of(image))).isTrue();
-    assertThat(ElectNewest.hasNoCompleteReplicaToWaitFor(image, Partitions.of(image), Set.of())).isTrue();
+    assertThat(ElectNewest.hasNoCompleteReplicaToWaitFor(image, Partitions.of(image), Set.of()))
+        .isTrue();
   }
 
   @Test

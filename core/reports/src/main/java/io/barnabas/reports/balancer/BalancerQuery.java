@@ -9,6 +9,7 @@ import java.util.OptionalInt;
  * Asks for the state of the balancer, and for a page of its moves: the running ones first, then the
  * queued ones in the order in which they will start. Needs Describe on the cluster, and omits the
  * moves of topics that the caller may not describe.
+ *
  * @param topic selects the moves of one topic
  * @param partition selects the move of one of that topic's partitions
  * @param from how many of the selected moves are skipped

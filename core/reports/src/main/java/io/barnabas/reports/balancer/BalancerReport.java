@@ -7,12 +7,13 @@ import java.util.OptionalLong;
 
 /**
  * The state of the balancer, according to one node's metadata.
+ *
  * @param metadataVersion the version of that metadata; a higher version is newer
  * @param state empty while the cluster's {@code barnabas.version} is too low for a balancer
  * @param copies the progress of the copies that this node receives
  * @param selected the number of moves that the query selects, on all pages
  * @param watched the watched partitions, without those that do not exist or that the caller may not
- * describe
+ *     describe
  */
 public record BalancerReport(
     long timeMs,
@@ -24,13 +25,14 @@ public record BalancerReport(
     List<Watched> watched) {
   /**
    * The cluster-wide state of the balancer.
+   *
    * @param mode the value of {@code balancer.mode}
    * @param stall why the balancer is not doing its remaining work
    * @param waiting the work that it is postponing
    * @param filling the brokers that are to get their share of replicas, because they are new or
-   * their replicas were replaced
+   *     their replicas were replaced
    * @param absent the registered brokers that are fenced, and former brokers that still have
-   * replicas
+   *     replicas
    * @param plannedBytes how much the running and the queued moves were expected to copy
    */
   public record State(
@@ -57,9 +59,10 @@ public record BalancerReport(
 
   /**
    * Work that the balancer is postponing, and why.
+   *
    * @param work a clause that follows "waits to"
    * @param untilMs roughly when the work begins if nothing changes; empty if time alone does not
-   * end the wait
+   *     end the wait
    */
   public record Wait(String work, Reason reason, OptionalLong untilMs) {}
 
@@ -73,8 +76,9 @@ public record BalancerReport(
 
   /**
    * A broker that is fenced or unregistered, with the number of its replicas.
+   *
    * @param replaceAtMs roughly when the balancer begins to replace its replicas; empty if the
-   * balancer's mode, a hold, maintenance or the lack of other brokers prevents that
+   *     balancer's mode, a hold, maintenance or the lack of other brokers prevents that
    */
   public record Absence(int node, int replicas, OptionalLong replaceAtMs) {}
 
@@ -88,6 +92,7 @@ public record BalancerReport(
 
   /**
    * A running or queued move of a partition's replicas.
+   *
    * @param isRequested whether an operator has requested it
    * @param startedMs when it started; empty while it is queued
    * @param plannedBytes how much it was expected to copy
@@ -108,6 +113,7 @@ public record BalancerReport(
 
   /**
    * The state of a partition whose move a command-line command is waiting for.
+   *
    * @param isMoving whether it has a running or queued move, or any other reassignment
    * @param overruledMs when an operator last cancelled its move, or reassigned it manually
    */

@@ -6,13 +6,14 @@ import java.util.OptionalLong;
 
 /**
  * The activity of one client, as one node has observed it.
+ *
  * @param software the client library's name and version, if it has sent them
  * @param localAddress the node's address and port at which the client last connected
  * @param connections the number of open connections; 0 if all have closed
  * @param lastFetchMs the time of its last fetch. A consumer that has read everything keeps
- * fetching, but names no partition
+ *     fetching, but names no partition
  * @param onlyBootstrapped whether it has asked for metadata, but sent nothing that needs a leader
- * or a coordinator
+ *     or a coordinator
  * @param refusals its refused requests, the newest first
  * @param isIncomplete whether topics or partitions are missing for lack of memory
  */

@@ -8,9 +8,10 @@ import java.util.Set;
  * Asks a node for its clients, the busiest first. A client must match each filter that is not
  * empty. The caller always gets the clients of its own principal; all others need Describe on the
  * cluster.
+ *
  * @param hosts selects clients by IP address
  * @param topics selects the clients that produced to, fetched from or were refused one of these
- * topics, and omits their other topics
+ *     topics, and omits their other topics
  * @param refusedOnly selects the clients that were refused or throttled
  * @param withPartitions whether to report each partition that a client fetches
  * @param limit the maximum number of clients in the report

@@ -5,6 +5,7 @@ import java.util.Map;
 
 /**
  * The clients of one node. Rates cover the last 15 to 30 seconds.
+ *
  * @param timeMs the node's current time; all other times in the report are by the same clock
  * @param failedConnections the newest first. Those without a client ID match any client ID filter
  * @param advertised the addresses that this node advertises, by listener name

@@ -4,6 +4,7 @@ import java.util.Optional;
 
 /**
  * The connections from one host that the node closed for the same cause.
+ *
  * @param clientId empty if no request could be read
  * @param message the node's log message about the last of these connections
  */

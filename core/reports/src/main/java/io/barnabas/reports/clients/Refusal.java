@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 
 /**
  * The requests of one client that got the same error for the same resource.
+ *
  * @param api the API's name, such as Produce
  * @param error Kafka's name of the error, such as NOT_ENOUGH_REPLICAS
  * @param resource empty if the error is not about a resource, or if the caller may not describe it
@@ -40,6 +41,7 @@ public record Refusal(
 
   /**
    * A topic, a group or another resource that ACLs apply to.
+   *
    * @param type Kafka's name of the resource type, such as TOPIC
    */
   public record Resource(String type, String name) {
@@ -50,6 +52,7 @@ public record Refusal(
 
   /**
    * Why the ACLs denied a request.
+   *
    * @param operation Kafka's name of the denied operation, such as WRITE
    * @param acl the ACL that denies the operation, if there is one
    */

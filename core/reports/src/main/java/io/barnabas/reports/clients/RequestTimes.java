@@ -3,6 +3,7 @@ package io.barnabas.reports.clients;
 /**
  * How the time of a client's Produce or Fetch requests was spent, as averages per request over the
  * last 15 to 30 seconds in which it sent any.
+ *
  * @param localMs the time for validating and appending, or for reading
  * @param diskMs a write's wait for the leader's fsync
  * @param replicasMs a write's further wait for the followers

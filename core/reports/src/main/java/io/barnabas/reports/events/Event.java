@@ -7,10 +7,11 @@ import java.util.OptionalInt;
 
 /**
  * One change of a partition, a node or a group, with its time and its cause.
+ *
  * @param sequence orders the events of partitions and nodes, and is the same on all nodes. The
- * events of a group are numbered separately
+ *     events of a group are numbered separately
  * @param timeMs by the clock of the node that decided, which may differ from the clock of the next
- * event
+ *     event
  * @param cause a name such as SESSION_TIMEOUT. Newer releases may add names
  * @param reason the cause as a clause that follows "because"
  * @param message the whole event in one line, as the nodes log it

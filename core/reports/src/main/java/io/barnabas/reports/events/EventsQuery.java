@@ -9,14 +9,15 @@ import java.util.Set;
 /**
  * Asks any broker for the events of partitions and nodes that pass all filters. The caller sees the
  * events of a topic with Describe on it, and those of nodes with Describe on the cluster.
+ *
  * @param kinds empty for all kinds
  * @param node selects the events that changed this node or its replicas, or that it caused
  * @param sinceMs the earliest time, inclusive
  * @param untilMs the latest time, exclusive
  * @param after a cursor, which selects the oldest events after it. Without a cursor, the newest
- * events are selected
+ *     events are selected
  * @param currentOnly selects only the events that explain the current state: a partition's latest
- * leader, each replica's absence from the ISR, and a node's latest change of each kind
+ *     leader, each replica's absence from the ISR, and a node's latest change of each kind
  * @param limit the maximum number of events in the report, from 1 to {@link #MAX_LIMIT}
  */
 public record EventsQuery(

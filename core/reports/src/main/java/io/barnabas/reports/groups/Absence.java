@@ -9,6 +9,7 @@ import java.util.OptionalLong;
  * The period since a group's last member left. Scheduled jobs and consumers that scale to zero have
  * no members most of the time, so an absence is compared with the earlier ones in the group's
  * history.
+ *
  * @param departure the event that left the group empty
  * @param longestEarlierMs the length of the longest earlier absence; empty if the history has none
  * @param mayBeNewJob whether the history has only short runs, and too few to show their schedule
@@ -23,6 +24,7 @@ public record Absence(GroupEvent departure, OptionalLong longestEarlierMs, boole
   /**
    * Derives the current absence of a group that has no members from its events. Empty if its
    * history shows no change of membership.
+   *
    * @param events oldest first
    */
   public static Optional<Absence> of(List<GroupEvent> events) {

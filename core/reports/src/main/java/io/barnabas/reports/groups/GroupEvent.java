@@ -14,15 +14,16 @@ import java.util.stream.Stream;
 
 /**
  * One change of a group, with its cause.
+ *
  * @param sequence grows with each event in the group's partition of {@code __consumer_offsets}
  * @param timeMs by the coordinator's clock
  * @param generation the group's generation or epoch after the change; -1 for a change of offsets
  * @param member the member that caused the change. At the end of a rebalance, the member that it
- * waited for last
+ *     waited for last
  * @param clientReason the reason that the client gave (KIP-800)
  * @param durationMs how long a rebalance took, or the timeout or retention that expired
  * @param count the number of members at the end of a rebalance, or of partitions whose offsets
- * changed
+ *     changed
  * @param offsets the changes of the first few of those partitions
  */
 public record GroupEvent(

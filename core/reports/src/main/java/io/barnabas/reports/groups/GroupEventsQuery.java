@@ -7,10 +7,11 @@ import java.util.OptionalLong;
 
 /**
  * Asks a node for the events of the groups that it coordinates, and that the caller may describe.
+ *
  * @param sinceMs the earliest time, inclusive
  * @param untilMs the latest time, exclusive
  * @param after a cursor, which selects the oldest events after it. Without a cursor, the newest
- * events are selected
+ *     events are selected
  * @param limit the maximum number of events in the report, up to {@link #MAX_LIMIT}
  */
 public record GroupEventsQuery(

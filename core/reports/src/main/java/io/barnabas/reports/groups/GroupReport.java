@@ -9,12 +9,13 @@ import java.util.Set;
 /**
  * What a coordinator knows about a group beyond Kafka's own responses. Topics that the caller may
  * not describe are omitted.
+ *
  * @param timeMs the coordinator's current time; all other times are by the same clock
  * @param generation the group's generation or epoch; empty if the group does not exist
  * @param topics the existing topics that the members subscribe to
  * @param missingTopics the subscribed topics that do not exist
  * @param samples the lag samples, oldest first; none if the caller may not describe all topics of
- * the group
+ *     the group
  * @param events oldest first. A group that has expired still has the event of its expiry
  * @param omitted the number of members, topics and commits that did not fit into the report
  * @param sampledSinceMs the time of the oldest sample, even if no sample is reported
@@ -42,6 +43,7 @@ public record GroupReport(
 
   /**
    * A member of the group, with what a rebalance is waiting for it to do.
+   *
    * @param lastHeartbeatMs when its session was last renewed. A new coordinator renews all sessions
    */
   public record Member(String id, OptionalLong lastHeartbeatMs, Optional<Awaited> awaited) {}
@@ -74,15 +76,16 @@ public record GroupReport(
 
   /**
    * The backlog of a group in one partition with lag, according to the coordinator's samples.
+   *
    * @param offset the committed offset; -1 if members subscribe to the partition without one
    * @param sinceMs the time of the first sample in which this offset was behind the high watermark
    * @param end the high watermark
    * @param producedPerSecond 0 after the first sample, as is the consumption rate
    * @param earlierEnd the high watermark one sample earlier
    * @param trails whether the last commits stayed behind records that were already readable one
-   * sample before them
+   *     sample before them
    * @param course the assessment of the missing commits; empty from an older release, which also
-   * omits the two previous components
+   *     omits the two previous components
    */
   public record Backlog(
       long offset,
@@ -125,6 +128,7 @@ public record GroupReport(
 
   /**
    * The state of a group's commits for one partition.
+   *
    * @param timeMs when the current offset was committed, if there is one
    * @param backlog present if the offset was behind the high watermark at the last sample
    * @param pendingSinceMs when a transaction that is still open committed an offset

@@ -15,6 +15,7 @@ public record GroupsReport(List<Summary> groups, int omitted) {
 
   /**
    * The summary of one group in a list of groups.
+   *
    * @param topics the first few of its topics, by name
    * @param sampledLag its lag at the last {@link LagSample}; 0 if there is none
    */

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 /**
  * How a group's lag has developed in the last minutes.
+ *
  * @param producedPerSecond the rate of new offsets in the partitions with a committed offset
  * @param consumedPerSecond the rate at which the committed offsets advance
  * @param overMs the period that the rates cover

@@ -6,8 +6,9 @@ import java.util.Map;
 /**
  * Asks a node for the timestamps of the first records at or after some offsets, in the partitions
  * that it leads. Needs Describe on the topics, as ListOffsets does.
+ *
  * @param offsets the offsets by topic and partition; at most {@link #MAX_PARTITIONS} partitions are
- * read
+ *     read
  */
 public record RecordTimesQuery(Map<String, Map<Integer, Long>> offsets)
     implements Query<RecordTimesQuery.Report> {
@@ -16,6 +17,7 @@ public record RecordTimesQuery(Map<String, Map<Integer, Long>> offsets)
   /**
    * The timestamps of the requested records, by topic and partition. Each is the newest timestamp
    * of the record's batch.
+   *
    * @param timeMs the leader's current time
    */
   public record Report(long timeMs, Map<String, Map<Integer, Long>> timestampsMs) {}

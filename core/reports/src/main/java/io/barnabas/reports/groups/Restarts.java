@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * records were waiting at one offset throughout their memberships, the group's consumers cannot get
  * past that offset. A rolling restart does not count, because the members that leave in it joined
  * long before.
+ *
  * @param firstMs when the earliest of these members joined
  * @param lastMs when the latest of them joined
  */

@@ -7,9 +7,10 @@ import java.util.Set;
 
 /**
  * The groups of one node that may have a problem, the worst first.
+ *
  * @param omitted the number of such groups that did not fit into the report
  * @param hidden the number of such groups that the caller may not describe. Counted only for a
- * caller with Describe on the cluster
+ *     caller with Describe on the cluster
  * @param leaderless the number of partitions of {@code __consumer_offsets} without a leader
  */
 public record SuspectsReport(
@@ -47,13 +48,14 @@ public record SuspectsReport(
 
   /**
    * A group that may have a problem.
+   *
    * @param signs why it is suspected, the strongest sign first; never empty
    * @param sampledLag its lag at the last {@link LagSample}; 0 if there is none
    * @param clients the client IDs of its first members
    * @param marks offsets by topic and partition. Members that have fetched up to these offsets are
-   * keeping up, in spite of {@link Sign#UNCOMMITTED}. Empty if fetches cannot show that
+   *     keeping up, in spite of {@link Sign#UNCOMMITTED}. Empty if fetches cannot show that
    * @param isAlive whether the consumers of all those partitions are {@linkplain
-   * GroupReport.Backlog#isAlive known to be alive}
+   *     GroupReport.Backlog#isAlive known to be alive}
    */
   public record Suspect(
       String group,

@@ -93,8 +93,9 @@ public final class Json {
 
   /**
    * Serializes a value as JSON on one line.
+   *
    * @throws IllegalArgumentException if the value contains an unsupported type, or a number that is
-   * not finite
+   *     not finite
    */
   public static String of(@Nullable Object value) {
     StringWriter text = new StringWriter();

@@ -5,9 +5,10 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A mirrored partition that is still read-only (copying or sealed), as its leader sees it.
+ *
  * @param lastStableOffset empty if the leader runs an earlier release
  * @param sealedEndOffset the end of the copied records, once the partition is sealed, has no open
- * transaction and is fully replicated
+ *     transaction and is fully replicated
  * @param copy the state of the copying; empty while the leader has no fetcher for the partition
  */
 public record MirrorPartition(
@@ -24,17 +25,18 @@ public record MirrorPartition(
     Optional<Copy> copy) {
   /**
    * The state of the fetcher that copies a partition from a mirror's source.
+   *
    * @param sourceStartOffset the source's log start offset in the last response; -1 before the
-   * first
+   *     first
    * @param sourceEndOffset the source's high watermark in the last response; -1 before the first
    * @param sourceEpoch the highest leader epoch in the fetched batches, appended or not; -1 if none
    * @param copiedBytes the bytes that this leader has copied
    * @param error why the last fetch failed
    * @param mayLackTombstones whether this leader has found gaps in the offsets after a long lag
    * @param stop why the copying has stopped. The active controller reads it here, and stores it in
-   * the metadata
+   *     the metadata
    * @param gap deleted offsets, which the leader skips once the active controller has stored them
-   * in the metadata
+   *     in the metadata
    */
   public record Copy(
       long sourceStartOffset,

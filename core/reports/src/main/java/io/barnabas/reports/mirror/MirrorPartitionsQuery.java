@@ -7,6 +7,7 @@ import java.util.Optional;
 /**
  * Asks for a page of the read-only mirrored partitions that a node leads. Needs Describe on the
  * cluster, and omits topics that the caller may not describe.
+ *
  * @param isWorstFirst orders by errors, open transactions and lag, instead of by name
  * @param from how many partitions are skipped
  */
@@ -15,6 +16,7 @@ public record MirrorPartitionsQuery(
     implements Query<MirrorPartitionsQuery.Page> {
   /**
    * One page of mirrored partitions. It may be shorter than the query's limit.
+   *
    * @param total the number of partitions on all pages
    */
   public record Page(List<MirrorPartition> partitions, int total) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 /**
  * Asks for mirrors, and for a page of their topics sorted by name. Needs Describe on the cluster,
  * and omits topics and groups that the caller may not describe.
+ *
  * @param topic selects one topic and its mirror
  * @param afterTopic the last topic name of the previous page; an empty string for the first page
  */

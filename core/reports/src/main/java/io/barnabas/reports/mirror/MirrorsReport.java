@@ -6,6 +6,7 @@ import java.util.Optional;
 /**
  * The mirrors and their topics, as one node knows them. Everything except {@link Led} comes from
  * the metadata, so any node can report it.
+ *
  * @param hasMore whether there is another page of topics
  */
 public record MirrorsReport(
@@ -18,6 +19,7 @@ public record MirrorsReport(
   /**
    * The definition and status of a mirror, without its client settings, which may contain
    * credentials.
+   *
    * @param sourceClusterId empty until the source was first reached
    * @param bytesPerSecond the rate limit of each node; 0 for none
    */
@@ -38,8 +40,9 @@ public record MirrorsReport(
   /**
    * A message for the operator about something that the mirror does not keep in sync with the
    * source.
+   *
    * @param subject the name of the topic, group or other item; empty if the note is about all items
-   * of its kind
+   *     of its kind
    */
   public record Note(Kind kind, String subject, String sentence) {}
 
@@ -82,9 +85,10 @@ public record MirrorsReport(
 
   /**
    * The state of a topic that a mirror has created.
+   *
    * @param stopped the first {@link #MAX_STOPPED} of the partitions that are no longer copied
    * @param endOffsets the end offset of each partition when the topic became writable; empty until
-   * then
+   *     then
    */
   public record TopicState(
       String mirror,
@@ -106,12 +110,14 @@ public record MirrorsReport(
 
   /**
    * A partition that the mirror no longer copies.
+   *
    * @param sentence says why, and what the operator can do
    */
   public record Stopped(int partition, String reason, String sentence) {}
 
   /**
    * Totals over those partitions of a mirrored topic that the reporting node leads.
+   *
    * @param measured the number of partitions whose end offset at the source is known
    * @param failing the number of partitions whose last fetch failed
    * @param lagMs the greatest lag of any of the partitions

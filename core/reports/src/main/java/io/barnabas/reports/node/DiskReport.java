@@ -6,11 +6,12 @@ import java.util.OptionalLong;
 
 /**
  * The state, usage and growth of a data directory and its disk.
+ *
  * @param bytes the total size of its replicas
  * @param growthBytesPerSecond the growth of its replicas, net of deletions, over {@code windowMs}
  * @param windowMs 5 to 10 minutes, or less after a start; 0 if no growth is known yet
  * @param untilFullMs the time until the disk is full at that growth; empty if the replicas do not
- * grow
+ *     grow
  * @param strays the folders of unassigned replicas; empty if there are none
  */
 public record DiskReport(
@@ -31,6 +32,7 @@ public record DiskReport(
   /**
    * The partition folders in a data directory that the cluster metadata did not assign to the node
    * when it started.
+   *
    * @param some a few of their names
    */
   public record Strays(int folders, long bytes, List<String> some) {}

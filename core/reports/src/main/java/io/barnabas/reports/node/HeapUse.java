@@ -4,14 +4,15 @@ import java.util.OptionalLong;
 
 /**
  * How full one share of a node's heap is.
+ *
  * @param share its name, such as "groups"
  * @param contents what it holds, as a part of a sentence
  * @param atLimit what users notice when it is full, in whole sentences
  * @param holdsUpClients whether its refusals fail or delay requests of clients
  * @param limitBytes its current limit, which is lower than maxBytes while other shares have
- * borrowed the difference
+ *     borrowed the difference
  * @param refusedMs when its limit last refused or delayed work. One group or partition can reach
- * its own limit while the share is not full.
+ *     its own limit while the share is not full.
  */
 public record HeapUse(
     String share,

@@ -7,13 +7,14 @@ import java.util.Set;
 
 /**
  * The state of a node. It names only the topics that the caller may describe.
+ *
  * @param version the Barnabas version; empty from an older release, or if the node runs unpackaged
- * classes
+ *     classes
  * @param busiest the topics with the most bytes in and out on this node
  * @param heap the use of the heap shares that can borrow from each other; empty from a node of an
- * earlier release
+ *     earlier release
  * @param overriddenSettings empty from a node of an earlier release, or if the caller lacks
- * DescribeConfigs on the cluster
+ *     DescribeConfigs on the cluster
  */
 public record NodeReport(
     long timeMs,
@@ -35,6 +36,7 @@ public record NodeReport(
 
   /**
    * A summary of the cluster, according to the reporting node's metadata.
+   *
    * @param metadataVersion the version of that metadata; a higher version is newer
    * @param assignments the counts of leaders and replicas for each node that has replicas
    */

@@ -2,9 +2,10 @@ package io.barnabas.reports.node;
 
 /**
  * The numbers of partitions of a topic or a cluster, by their health.
+ *
  * @param offline those without a leader
  * @param underReplicated those with a leader, and a replica outside the ISR that no reassignment is
- * adding
+ *     adding
  * @param underMinIsr those with a leader that refuses acks=all
  */
 public record PartitionCounts(

@@ -5,6 +5,7 @@ import io.barnabas.reports.Query;
 /**
  * Asks for a node's samples of traffic and latency from the last hour. Needs Describe on the
  * cluster.
+ *
  * @param afterMs omits the samples up to this time
  * @param limit the maximum number of samples; the newest are returned
  */

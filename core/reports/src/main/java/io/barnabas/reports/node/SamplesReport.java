@@ -11,6 +11,7 @@ public record SamplesReport(int intervalMs, List<Sample> samples) {
   /**
    * A node's traffic and latencies in one sampling interval. A latency is empty if there were no
    * such requests, and may be up to a quarter too high.
+   *
    * @param timeMs the end of the interval
    * @param errorsPerSecond the rate of error codes in responses
    * @param fetchP50Ms the median time of consumers' fetches, including their wait for records

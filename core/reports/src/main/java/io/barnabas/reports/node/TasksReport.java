@@ -5,10 +5,11 @@ import java.util.OptionalLong;
 
 /**
  * The outcomes of the background tasks that have run on a node.
+ *
  * @param keepsKafkaFiles whether an unfinished takeover keeps retention from freeing the space of
- * Kafka's old files
+ *     Kafka's old files
  * @param dueCertificates the certificates that have expired or soon will; empty from a node of an
- * earlier release
+ *     earlier release
  */
 public record TasksReport(
     List<Task> tasks, boolean keepsKafkaFiles, List<DueCertificate> dueCertificates) {
@@ -23,6 +24,7 @@ public record TasksReport(
   /**
    * The status of one background task. It includes its own descriptive text, so that the command
    * line of an earlier release can show a task that it does not know.
+   *
    * @param name such as BACKUPS. Newer releases may add names
    * @param duty what it does, as a phrase that completes "The task"
    * @param consequence what happens while it fails
@@ -45,10 +47,11 @@ public record TasksReport(
 
   /**
    * A series of consecutive failures of a background task.
+   *
    * @param subject what the task fails on, such as a data directory; may be empty
    * @param ageMs the time since the first failure
    * @param hasLasted whether the failure is persistent; false while the next attempt may well
-   * succeed, as during a failover
+   *     succeed, as during a failover
    */
   public record Failure(String subject, String reason, long ageMs, boolean hasLasted) {}
 }

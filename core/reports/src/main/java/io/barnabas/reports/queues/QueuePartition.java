@@ -6,6 +6,7 @@ import java.util.Optional;
 /**
  * A share group's progress in one partition. The counters of redeliveries, dead letters and
  * discarded records begin when the leader loads the share partition.
+ *
  * @param startOffset the offset before which all records are finished
  * @param waiting the number of unfinished records that no member holds
  * @param inFlight the number of records that members hold
@@ -43,6 +44,7 @@ public record QueuePartition(
 
   /**
    * A batch that is held back by share.delivery.delay.ms, which also holds back all later records.
+   *
    * @param timestampMs the batch's highest timestamp, from which the delay counts
    */
   public record Delay(long offset, long records, long timestampMs, long dueMs) {}

@@ -14,11 +14,12 @@ import java.util.OptionalLong;
 public record ElectionPreviewReport(List<Partition> partitions) {
   /**
    * The preview of one partition's unclean election.
+   *
    * @param isWaiting false if a leader serves the partition, so that the election would leave it
-   * alone
+   *     alone
    * @param chosen the node that would lead; empty if the election would fail or is not needed
    * @param knownEndOffset the highest log end offset that a replica has, or is known to have had;
-   * empty if no replica has reported a log
+   *     empty if no replica has reported a log
    * @param replicas empty unless the partition is waiting for an election
    * @param refusal sentences that say why the topic allows no unclean election
    */
@@ -38,12 +39,13 @@ public record ElectionPreviewReport(List<Partition> partitions) {
   /**
    * The state of one replica, and what would be lost if it were elected. Its offsets are empty if
    * it has reported no log.
+   *
    * @param isEligible whether it is in the ISR or the ELR, and so had all acknowledged records
    * @param lastReadableOffset also empty if the log has never had a record
    * @param unreadableOffsets how many offsets it lacks below the last readable one
    * @param lostOffsets how many offsets below the partition's known end it lacks. For a corrupt
-   * replica this is an upper bound, because it copies what the running replicas have before it
-   * leads
+   *     replica this is an upper bound, because it copies what the running replicas have before it
+   *     leads
    */
   public record Replica(
       int node,

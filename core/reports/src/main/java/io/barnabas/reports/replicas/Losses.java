@@ -15,6 +15,7 @@ public record Losses(int total, List<Loss> newest) {
   /**
    * One loss of acknowledged records in a partition. Its path and its reason need Describe on the
    * cluster.
+   *
    * @param timeMs when the records were set aside, by the node's clock
    * @param hasRecords whether the set-aside folder has anything to export
    * @param reason sentences on one line, which name the offsets

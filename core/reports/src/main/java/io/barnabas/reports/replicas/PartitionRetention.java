@@ -6,9 +6,10 @@ import java.util.OptionalLong;
 
 /**
  * Explains why retention and compaction have not removed the oldest records of a partition.
+ *
  * @param oldest the oldest segment, which may be the active one
  * @param rollsAfterMs the first record with a later timestamp begins a new segment; empty if the
- * active segment is empty. It also rolls when it reaches {@code segmentBytes}
+ *     active segment is empty. It also rolls when it reaches {@code segmentBytes}
  * @param expiresAtMs when retention.ms ends for the oldest segment
  * @param nextCheckMs when retention is applied next
  * @param compaction empty unless cleanup.policy includes compact
@@ -40,8 +41,9 @@ public record PartitionRetention(
 
   /**
    * The size and timestamps of one log segment.
+   *
    * @param firstTimestampMs the timestamp of its first batch; not known for every segment after a
-   * restart
+   *     restart
    */
   public record Segment(
       long baseOffset, long bytes, OptionalLong firstTimestampMs, OptionalLong maxTimestampMs) {}
@@ -77,6 +79,7 @@ public record PartitionRetention(
 
   /**
    * The state of a partition's compaction.
+   *
    * @param firstDirtyOffset the first offset that is not compacted
    * @param dirtyRatio the uncompacted fraction of the segments that may be compacted now
    */

@@ -6,6 +6,7 @@ import java.util.Optional;
 /**
  * Asks for a page of partitions, sorted by topic and number, with details of the node's own
  * replicas of them. Needs Describe on the topic.
+ *
  * @param topic empty for all topics that the caller may describe
  * @param problemsOnly selects the partitions without a leader, or with a replica outside the ISR
  * @param from how many of the selected partitions are skipped

@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 
 /**
  * A page of partitions, as one node knows them.
+ *
  * @param metadataVersion the version of the node's metadata; a higher version is newer
  * @param total the number of partitions that the query selects, on all pages
  * @param topic the totals of the query's topic; empty if the query names no existing topic
@@ -19,6 +20,7 @@ public record PartitionsReport(
     List<Partition> partitions) {
   /**
    * A partition's state in the cluster metadata, with the reporting node's own replica of it.
+   *
    * @param minIsr the number of in-sync replicas that acks=all needs
    * @param elr the eligible leader replicas (KIP-966)
    * @param corrupt the replicas that were found corrupt, and are not repaired yet

@@ -31,12 +31,13 @@ public record ReplicaReport(
   /**
    * A follower's progress, as its leader knows it. Its offsets are empty until it has fetched from
    * this leader.
+   *
    * @param sinceFetchMs the time since its last fetch; empty if it has not fetched yet, or has all
-   * records, because the leader does not record the fetches of an idle partition
+   *     records, because the leader does not record the fetches of an idle partition
    * @param sinceCaughtUpMs the time since it last had all records; 0 if it has them now, and at
-   * most the age of the leadership
+   *     most the age of the leadership
    * @param isRefusing whether it fetches the same records repeatedly without storing them, as with
-   * a full disk
+   *     a full disk
    */
   public record Follower(
       int node,

@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The retention state of the partitions that a node leads, the largest first.
+ *
  * @param timeMs the node's current time, which retention uses
  * @param omitted the number of smaller partitions that did not fit into the report
  */

@@ -6,10 +6,11 @@ import io.barnabas.reports.node.Rates;
 /**
  * The summary of a topic. The partition counts cover the whole cluster; the other numbers cover
  * only the reporting node.
+ *
  * @param bytes the total size of the node's replicas
  * @param offsets the number of offsets between log start offset and high watermark in the
- * partitions that the node leads. With compaction and transaction markers, there are fewer records
- * than that
+ *     partitions that the node leads. With compaction and transaction markers, there are fewer
+ *     records than that
  * @param failsCompaction whether the cleaner has stopped compacting a replica after a failure
  */
 public record TopicReport(

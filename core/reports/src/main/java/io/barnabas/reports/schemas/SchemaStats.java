@@ -2,11 +2,12 @@ package io.barnabas.reports.schemas;
 
 /**
  * Statistics of a node's copy of the schema registry, for the metrics.
+ *
  * @param versions the number of schema versions, including soft-deleted ones
  * @param skippedRecords the number of records of {@code _schemas} that were malformed, of an
- * unknown type, or reused an ID
+ *     unknown type, or reused an ID
  * @param unsupportedRecords the number of records that are not fully served, and that no later
- * record has replaced
+ *     record has replaced
  * @param isWritable false while the topic is loading, is mirrored, or belongs to another registry
  */
 public record SchemaStats(

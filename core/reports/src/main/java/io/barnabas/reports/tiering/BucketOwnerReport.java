@@ -5,6 +5,7 @@ import java.util.OptionalLong;
 /**
  * Says which cluster owns, and so may write to, this cluster's folder in the bucket. Clusters that
  * were started from copies of the same disks have the same folder.
+ *
  * @param lastWriteMs if another cluster owns the folder, when it last showed that it is running
  */
 public record BucketOwnerReport(Owner owner, OptionalLong lastWriteMs) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 /**
  * The other clusters whose backups are in the bucket, and the state of this cluster's restore from
  * one of them.
+ *
  * @param outcome the result of this cluster's last finished restore
  * @param origin present if this cluster has been restored
  */
@@ -32,8 +33,9 @@ public record RestoreReport(
 
   /**
    * A cluster that can be restored from the bucket.
+   *
    * @param name its cluster ID, a dot, and an ID that distinguishes clusters with the same cluster
-   * ID
+   *     ID
    * @param copiedMs when it last copied its metadata to the bucket
    * @param topics its first topics by name, as many as fit
    * @param note why topics are not listed
@@ -47,16 +49,17 @@ public record RestoreReport(
 
   /**
    * The result of a finished restore from the bucket.
+   *
    * @param id differs for each attempt
    * @param refusal why nothing was restored
    * @param partitions the restored tiered partitions
    * @param emptyTopics the topics that were restored without records because they were not tiered,
-   * as many as fit
+   *     as many as fit
    * @param notes what was changed or left out
    * @param isIncomplete whether records, topics, schemas or offsets were left out. The first notes
-   * name them
+   *     name them
    * @param isLateAdoption whether only an earlier restore's source was adopted, and nothing was
-   * restored
+   *     restored
    * @param hasSchemas whether the schema registry's topic was restored
    */
   public record Outcome(
@@ -123,6 +126,7 @@ public record RestoreReport(
 
   /**
    * A partition that was restored from the bucket.
+   *
    * @param endOffset the offset after its last record
    * @param maxTimestampMs the highest timestamp of its last segment; -1 if it has none
    */

@@ -5,13 +5,14 @@ import java.util.Optional;
 /**
  * The state of a tiered partition, as its leader sees it. If entries of its segments are lost, its
  * coordinator reports the partition too, with nothing but that failure.
+ *
  * @param localStartOffset the first offset on the leader's disk
  * @param tieredEndOffset the offset after the last uploaded record; -1 while the list of remote
- * segments is loading
+ *     segments is loading
  * @param lagBytes the size of the closed segments that are not uploaded yet
  * @param copyBytes how much a new replica must copy: everything that is not uploaded
  * @param failure present once uploads, reads, retention or the loading have failed for a few
- * seconds
+ *     seconds
  */
 public record TieredPartition(
     String topic,
@@ -27,6 +28,7 @@ public record TieredPartition(
     Optional<Failure> failure) {
   /**
    * A series of consecutive failures of a partition's tiering.
+   *
    * @param ageMs the time since the first failure
    * @param reason the reason of the last failure, which may quote the object store
    */

@@ -246,7 +246,8 @@ class EventHistoryTest {
           EventsReport page = ask(scene.cluster, 1, EventsQuery.latest(3).afterCursor(0));
           followed.addAll(page.events());
           for (int turn = 0; page.more(); turn++) {
-            page = ask(scene.cluster, 1 + turn % 3, EventsQuery.latest(3).afterCursor(page.cursor()));
+            page =
+                ask(scene.cluster, 1 + turn % 3, EventsQuery.latest(3).afterCursor(page.cursor()));
             followed.addAll(page.events());
           }
           assertThat(followed).hasSizeGreaterThan(6).isEqualTo(ask(scene.cluster, 1, ALL).events());

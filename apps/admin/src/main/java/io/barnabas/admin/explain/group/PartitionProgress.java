@@ -173,7 +173,9 @@ final class PartitionProgress {
 
   /** It may commit after so many records, and so less often when fewer come. */
   private State whilePolling() {
-    return is(Course.OVERDUE) && waitedMs() >= GroupThresholds.RARE_COMMIT_MS ? State.STUCK : State.FINE;
+    return is(Course.OVERDUE) && waitedMs() >= GroupThresholds.RARE_COMMIT_MS
+        ? State.STUCK
+        : State.FINE;
   }
 
   private boolean ownerCommits() {

@@ -10,9 +10,9 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport;
+import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.MemberName;
-import io.barnabas.reports.groups.GroupThresholds;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,7 +117,8 @@ final class RebalanceFindings {
     return Finding.of(
             GroupProblem.KEEPS_REBALANCING,
             "The group %s has rebalanced %s in the last %s minutes."
-                .formatted(group, Amounts.count(rebalances, "time"), GroupThresholds.FAILURES_MS / 60_000))
+                .formatted(
+                    group, Amounts.count(rebalances, "time"), GroupThresholds.FAILURES_MS / 60_000))
         .as(goesOn ? Severity.WARNING : Severity.NOTE)
         .since(firstMs)
         .because(habit(main))

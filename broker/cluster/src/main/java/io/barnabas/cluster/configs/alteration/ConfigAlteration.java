@@ -89,7 +89,8 @@ final class ConfigAlteration {
   private List<MetadataRecord> alter(Change change) {
     checkOps(change.ops());
     ConfigTarget target = targets.find(change.resource());
-    Map<String, String> before = RemoteSegmentsTopic.withoutHiddenSettings(image.configsOf(change.resource()));
+    Map<String, String> before =
+        RemoteSegmentsTopic.withoutHiddenSettings(image.configsOf(change.resource()));
     Map<String, String> after = new TreeMap<>(anew ? Map.of() : before);
     for (Op op : change.ops()) {
       apply(op, target, after);

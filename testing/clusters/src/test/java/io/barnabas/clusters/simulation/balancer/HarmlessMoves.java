@@ -113,7 +113,8 @@ final class HarmlessMoves implements EventChecker.Listener {
       case REASSIGNMENT_STARTED -> placed.put(id, Reassignment.targetReplicas(now));
       case REASSIGNMENT_CANCELLED -> placed.remove(id);
       case REASSIGNMENT_COMPLETED -> {
-        if (!now.replicas().equals(Reassignment.targetReplicas(was)) && isPinnedInPlace(after, id)) {
+        if (!now.replicas().equals(Reassignment.targetReplicas(was))
+            && isPinnedInPlace(after, id)) {
           // A request that adds no replica can be complete at once. Only its pin tells it from a
           // move that the balancer has turned to another target.
           placed.put(id, now.replicas());

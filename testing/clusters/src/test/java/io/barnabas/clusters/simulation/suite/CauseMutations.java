@@ -18,7 +18,8 @@ final class CauseMutations {
         rule(
             "A crash is not recorded as a clean restart",
             "wrong cause: .* was restarted,",
-            Mutation.replaceBody(RegisterBroker.class, "restartCause", "return Cause.Type.RESTART;")),
+            Mutation.replaceBody(
+                RegisterBroker.class, "restartCause", "return Cause.Type.RESTART;")),
         rule(
             "A replica that lost its leadership or left the ISR gets the cause that is true of it",
             "wrong cause: Partition",

@@ -69,8 +69,8 @@ final class TieringRules {
         .and(
             Mutation.replace(
                 "tiering.backup.Restore",
-                "SkippedEpochsAndIds.skipProducerIdsRecord(Math.max(image.nextProducerId(), ofSource),"
-                    + " nowMs)",
+                "SkippedEpochsAndIds.skipProducerIdsRecord(Math.max(image.nextProducerId(),"
+                    + " ofSource), nowMs)",
                 "new MetadataRecord.ProducerIdsAllocated("
                     + "Math.max(image.nextProducerId(), ofSource))"));
   }

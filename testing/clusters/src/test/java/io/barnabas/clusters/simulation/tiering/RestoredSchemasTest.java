@@ -50,7 +50,9 @@ class RestoredSchemasTest {
         () ->
             cluster
                 .client()
-                .ask(OperationFields.toDescribeClusterRequest(request), DescribeClusterResponseData.class)
+                .ask(
+                    OperationFields.toDescribeClusterRequest(request),
+                    DescribeClusterResponseData.class)
                 .flatMap(carrier -> OperationFields.response(carrier, request))
                 .filter(response -> response.status() != 503));
   }

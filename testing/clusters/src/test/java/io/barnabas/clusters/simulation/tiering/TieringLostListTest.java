@@ -202,7 +202,9 @@ class TieringLostListTest {
             () ->
                 cluster
                     .client()
-                    .ask(OperationFields.toDescribeClusterRequest(request), DescribeClusterResponseData.class)
+                    .ask(
+                        OperationFields.toDescribeClusterRequest(request),
+                        DescribeClusterResponseData.class)
                     .flatMap(carrier -> OperationFields.response(carrier, request))
                     .filter(response -> response.finished() == response.partitions()))
         .outcomes();
