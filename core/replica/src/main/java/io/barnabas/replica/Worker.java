@@ -9,9 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A platform thread that runs queued tasks one after the other, for work that blocks on a disk. */
 public final class Worker {
+  private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+
   /**
    * The capacity of the queue. The node's own users never fill it, because each submits again only
    * when its last task has begun.
@@ -59,8 +63,7 @@ public final class Worker {
 
   /**
    * Runs a task after a pause. There is only one delayed task, so this replaces an earlier one that
-   * has not begun. An exception from the task is discarded, so the task must report its own
-   * failures.
+   * has not begun. An exception from the task is a defect, and is logged.
    */
   public void later(long pauseNanos, Runnable body) {
     executor.executeDelayed(
@@ -70,6 +73,9 @@ public final class Worker {
             body.run();
           } catch (RuntimeException | Error e) {
             Defects.rethrowIfFatal(e);
+            if (!isStopping()) {
+              LOG.error("Bug: a delayed task of a data directory failed", e);
+            }
           }
         });
   }

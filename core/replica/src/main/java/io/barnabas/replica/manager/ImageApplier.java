@@ -132,7 +132,7 @@ final class ImageApplier {
       throw e;
     } finally {
       if (!isDone) {
-        worker.later(retryNanos, this::runPass);
+        worker.later(retryNanos, this::scheduleAnotherPass);
       }
     }
   }
