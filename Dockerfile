@@ -32,7 +32,7 @@ ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Barnabas" \
       org.opencontainers.image.description="A replicated message log that speaks the Apache Kafka protocol" \
       org.opencontainers.image.licenses="Apache-2.0" \
-      org.opencontainers.image.version="0.1.0-SNAPSHOT" \
+      org.opencontainers.image.version="0.5.0-SNAPSHOT" \
       org.opencontainers.image.revision="$REVISION"
 # appuser. Kubernetes can tell that the user is not root only from a number.
 USER 1000

@@ -4,7 +4,7 @@
 
   <groupId>io.barnabas</groupId>
   <artifactId>barnabas</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Barnabas</name>
   <description>A distributed, replicated message log that speaks the Apache Kafka wire protocol.</description>

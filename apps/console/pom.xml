@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.barnabas</groupId>
     <artifactId>barnabas</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>barnabas-console</artifactId>

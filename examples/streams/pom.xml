@@ -7,7 +7,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <barnabas.version>0.1.0-SNAPSHOT</barnabas.version>
+    <barnabas.version>0.5.0-SNAPSHOT</barnabas.version>
     <kafka.version>4.4.0</kafka.version>
   </properties>
   <dependencies>

@@ -2,7 +2,7 @@ apiVersion: v2
 name: barnabas
 description: A Kafka-compatible replicated log
 type: application
-version: 0.1.0-SNAPSHOT
-appVersion: 0.1.0-SNAPSHOT
+version: 0.5.0-SNAPSHOT
+appVersion: 0.5.0-SNAPSHOT
 kubeVersion: ">=1.28.0-0"
 keywords: [kafka, streaming]

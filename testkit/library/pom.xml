@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.barnabas</groupId>
     <artifactId>barnabas-testkit-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>barnabas-testkit</artifactId>
   <name>Barnabas: testkit</name>
