@@ -9,6 +9,8 @@ run <<replication: kill -9 $NODE3...>>
 shows 'offsets 3 to 3'
 exits 3 <<symptoms: explain partition>>
 shows 'node 3 is not in the ISR'
+exits 3 <<README: explain partition>>
+shows 'is under-replicated'
 run <<replication: min.insync.replicas=3...>> './barnabas consume payments | tail -n 1'
 shows '^four$'
 run <<replication: node-3.properties>>
@@ -35,6 +37,7 @@ await ./barnabas cluster status
 run <<symptoms: events --only>>
 shows 'Broker 1 is (un)?fenced'
 
+run <<upgrade: ready-to-stop>>
 run <<cluster: cluster status>> <<balancer: maintenance 2 on>> './barnabas cluster maintenance 2 off'
 serve broker "./barnabas start -o node.id=4 -o process.roles=broker -o $(grep voters demo/node-1.properties)"
 run <<balancer: balance --execute>>

@@ -30,11 +30,12 @@ run <<install: cluster config set>> <<background-tasks: cluster tasks>> <<upgrad
 # This node has no hanging transaction, and its level cannot be lowered.
 exits 1 <<transactions: --hanging>>
 shows '^No transaction holds up notes:0'
-exits 1 <<upgrade: features downgrade>>
+exits 1 <<upgrade-notes: features downgrade>>
 stop node
 
 mkdir config
 cp ../../../../../packaging/barnabas.properties config
+run <<upgrade: config check>>
 briefly '^ready ' <<install: ./barnabas start>> <<install: --config config/>> <<install: advertised.listeners>> \
   <<heap: -Xmx4g>> <<monitoring: jmxremote>> <<symptoms: =debug>>
 
