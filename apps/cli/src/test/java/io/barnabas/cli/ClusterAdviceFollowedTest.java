@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the advice of the findings about brokers, replicas, the quorum and the balancer. */
-@Tag("slow")
+@Tag("soak")
 class ClusterAdviceFollowedTest {
   private static final String REMOVE = "cluster remove-broker";
   private static final String ELECT = "cluster elect-leaders";
@@ -72,7 +72,6 @@ class ClusterAdviceFollowedTest {
   }
 
   @Test
-  @Tag("soak")
   @Follows(cause = "BALANCER_STALLED", command = REMOVE, in = "BalancerText")
   @Follows(cause = "BROKER_FENCED", command = REMOVE, in = "ClusterAdvice")
   void brokersThatAreTooManyForTheBalancerAreRemoved() throws Exception {
@@ -285,7 +284,6 @@ class ClusterAdviceFollowedTest {
   }
 
   @Test
-  @Tag("soak")
   @Follows(cause = "NOT_A_VOTER", command = "cluster add-controller", in = "ClusterAdvice")
   @Follows(cause = "TOO_FEW_VOTERS", command = "cluster add-controller", in = "ClusterAdvice")
   void controllersWithoutAVoteBecomeVoters() throws Exception {
