@@ -7,9 +7,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Finds the topics of requests about committed offsets. Older versions give names, newer ones ids.
- *
- * @param byId whether the request gives ids
+ * Looks up the topics that an offset commit or offset fetch request refers to.
+ * @param byId true if the request's version identifies topics by ID, false if by name
  */
 record CommittedTopics(ClusterImage image, boolean byId) {
   Optional<TopicImage> find(String name, Uuid id) {

@@ -55,7 +55,10 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
     call.respond(response);
   }
 
-  /** A group whose members read a topic that the client may not see is not described at all. */
+  /**
+   * Returns the group's description, or TOPIC_AUTHORIZATION_FAILED if any member is assigned a
+   * topic that the client may not describe.
+   */
   private static DescribedGroup withVisibleTopics(DescribedGroup group, Access access) {
     boolean isVisible =
         group.members().stream()

@@ -43,7 +43,10 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
   private final Groups groups;
   private final RegexSearch search;
 
-  /** The last heartbeat of each member, while it waits for the search of a regular expression. */
+  /**
+   * The latest heartbeat of each member that has not been submitted to the coordinator yet, because
+   * it waits for a regular expression to be matched against the topic names.
+   */
   private final Map<Member, CompletableFuture<?>> undecided = new ConcurrentHashMap<>();
 
   private record Member(String group, String id) {}
@@ -115,8 +118,9 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
   }
 
   /**
-   * Submits a member's heartbeats in their order. Otherwise a member's leave could overtake its
-   * join, which waits for a search, and the group would keep a member that is gone.
+   * Submits a member's heartbeat to the coordinator after the member's earlier heartbeats.
+   * Otherwise a leave could overtake a join that waits for its regular expression to be matched,
+   * and the group would keep a member that has left.
    */
   private CompletableFuture<Submitted> inTurn(
       Member member,

@@ -25,20 +25,25 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Checks that this node still coordinates groups. A node that is cut off from the cluster does not
- * hear of its successor. With its old offsets a program would process records again that a
- * transaction has committed. Thread-safe.
- *
- * <p>Each of two responses proves that no successor had taken a commit when the check began. The
- * quorum may say that the leader epoch is the newest. Or all other replicas may say that they know
- * no newer one, because the first successor is one of them. So the check holds without a quorum,
- * and also with a replica down. It writes nothing, so it holds with full disks, too.
+ * Checks that this node is still the coordinator of groups before it returns stable offsets. A
+ * partitioned node is not notified that it was replaced, and its stale offsets would make an
+ * application reprocess records that a transaction has committed. Thread-safe.
+ * <p>Either of two responses proves that no newer coordinator had accepted a commit when the check
+ * began: the quorum confirms that the leader epoch is the newest, or all other replicas confirm
+ * that they have no newer epoch (the next leader would be one of them). So the check works without
+ * a quorum, or with a replica down. It writes nothing, so it also works with full disks.
  */
 final class CoordinatorCheck {
-  /** For each of the two requests. A healthy cluster responds in a millisecond. */
+  /**
+   * How long to wait for the quorum, and then for the other replicas, to confirm the leadership. A
+   * healthy cluster responds within a millisecond.
+   */
   private static final int WAIT_MS = 500;
 
-  /** A barrier outlasts its check while this node's metadata stands still. */
+  /**
+   * Limits the outstanding metadata read barriers. While this node's metadata does not advance, a
+   * barrier stays pending after its check has timed out.
+   */
   private static final int MOST_BARRIERS = 1_000;
 
   private final World world;
@@ -55,10 +60,10 @@ final class CoordinatorCheck {
   }
 
   /**
-   * Tells for each group whether its offsets may be read now. Waits for a second at most. A cluster
-   * without transactions makes no check, because there an old offset breaks no promise.
-   *
-   * @param image the one that the coordinator had after the request came
+   * Confirms that this node still coordinates the groups, and returns a predicate that is true for
+   * each group ID whose offsets may be read. Blocks for at most a second. The check is skipped in a
+   * cluster that has never used transactions, where a stale offset breaks no guarantee.
+   * @param image the coordinator's metadata image, read after the request arrived
    */
   Predicate<String> confirm(Call call, ClusterImage image, Collection<String> groups) {
     Optional<TopicImage> offsets = image.topicByName(Topic.GROUP_METADATA_TOPIC_NAME);
@@ -87,7 +92,10 @@ final class CoordinatorCheck {
     return new TopicIdPartition(topic.id(), number, topic.name());
   }
 
-  /** The partitions that have no newer leader epoch; empty if the quorum does not respond. */
+  /**
+   * Asks the quorum for the newest metadata, and returns those of the given partitions whose leader
+   * epoch has not changed. The result is empty if the quorum does not respond in time.
+   */
   private Optional<Set<TopicIdPartition>> byQuorum(Map<TopicIdPartition, PartitionImage> led) {
     if (!barriers.tryAcquire()) {
       return Optional.empty();
@@ -111,7 +119,10 @@ final class CoordinatorCheck {
     return same;
   }
 
-  /** The partitions of which each other replica says that it knows no newer leader epoch. */
+  /**
+   * Asks the other replicas of the given partitions, and returns the partitions for which all of
+   * them confirm that they have no newer leader epoch.
+   */
   private Set<TopicIdPartition> byReplicas(Map<TopicIdPartition, PartitionImage> led) {
     Map<Integer, Map<TopicIdPartition, Integer>> epochsByBroker = new TreeMap<>();
     led.forEach((id, partition) -> {
@@ -131,7 +142,10 @@ final class CoordinatorCheck {
     return confirmed;
   }
 
-  /** The partitions that a broker does not confirm: all of them if it does not respond. */
+  /**
+   * Asks a broker whether the given leader epochs are the newest, and returns the partitions that
+   * it does not confirm, or all of them if it does not respond in time.
+   */
   private CompletableFuture<Set<TopicIdPartition>> doubtsOf(
       int broker, Map<TopicIdPartition, Integer> epochs) {
     return inTime(replicas.partitionsWithoutNewerEpoch(broker, epochs))
@@ -143,7 +157,8 @@ final class CoordinatorCheck {
   }
 
   /**
-   * The response; empty if it fails or is late. The client asks again then, so no log tells why.
+   * Returns a future of the response that yields an empty result if the request fails or times out.
+   * The failure is not logged, because the client retries.
    */
   private <A> CompletableFuture<Optional<A>> inTime(CompletableFuture<A> response) {
     return Futures.within(world, WAIT_MS, response)

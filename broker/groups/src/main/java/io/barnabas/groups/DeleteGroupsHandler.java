@@ -17,8 +17,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DeleteGroups, versions 0 to 3: forgets groups that have no members, with their offsets or share
- * state. Version 1 has a throttle time, 2 the compact encoding, 3 error messages.
+ * Handles DeleteGroups, versions 0 to 3, which deletes groups that have no members, along with
+ * their offsets or share state. Version 1 adds a throttle time, 2 the compact encoding, 3 error
+ * messages.
  */
 final class DeleteGroupsHandler extends Handler<DeleteGroupsRequestData> {
   private final Groups groups;

@@ -21,7 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Lists deleted groups, and offsets that tools have deleted or reset, for the audit. */
 final class GroupChanges implements Auditor {
-  /** The commits of a group's members are their ordinary work, and no change. */
+  /**
+   * Excludes offset commits by group members from the audit, because they are routine traffic and
+   * not administrative changes.
+   */
   @Override
   public boolean covers(ApiMessage request, Call call) {
     return !(request instanceof OffsetCommitRequestData commit) || commit.memberId().isEmpty();

@@ -18,20 +18,26 @@ import io.barnabas.world.heap.HeapAccount;
 import java.util.Optional;
 import org.apache.kafka.common.internals.Topic;
 
-/** Makes the coordinator of groups from the settings. */
+/** Builds the group coordinator from the node's settings. */
 public final class GroupCoordination {
-  /** The limit for each partition of the topic. Commands wait in the queue only briefly. */
+  /**
+   * The maximum number of commands queued for each partition of {@code __consumer_offsets}.
+   * Commands normally wait only briefly.
+   */
   private static final int MAX_QUEUED = 10_000;
 
-  /** Well below the largest batch that a topic takes by default. */
+  /**
+   * The size limit of a batch that the coordinator appends. It is well below a topic's default
+   * {@code max.message.bytes}.
+   */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
 
-  /** Long histories may take a tenth of the heap for groups. */
+  /** Long group histories may use one tenth of the heap share for groups. */
   private static final int HISTORY_DIVISOR = 10;
 
   private GroupCoordination() {}
 
-  /** The coordinator has no groups until it gets an image. */
+  /** Creates the group coordinator. It loads no groups until it is given a metadata image. */
   public static Coordinator<GroupsState, GroupCommand> of(
       World world, NodeSettings settings, Replicas replicas, Optional<GroupExtension> extension) {
     return of(world, settings, replicas, extension, world.heap());

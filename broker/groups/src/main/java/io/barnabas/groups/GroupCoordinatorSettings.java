@@ -90,7 +90,7 @@ public final class GroupCoordinatorSettings {
           .nearest(given -> given > 0 ? Math.max(given, MIB) : given)
           .doc(HIGH, "The segment size of __consumer_offsets.");
 
-  /** All settings of groups, of any protocol. */
+  /** The declarations of the broker settings for classic, consumer and streams groups. */
   public static final Declarations ALL =
       Declarations.of(
           DECLARE.build(GroupCoordinatorSettings::check, reader -> reader.keep(bounds(reader))),
@@ -118,8 +118,8 @@ public final class GroupCoordinatorSettings {
   }
 
   /**
-   * The bounds for the groups' own settings, which the handlers of configs enforce. Those of share
-   * groups come from an earlier check in the catalog.
+   * Returns the bounds that the config handlers enforce on per-group settings. The bounds for share
+   * groups were stored in the reader by an earlier check.
    */
   private static GroupBounds bounds(SettingsReader reader) throws SettingsException {
     Values values = reader.values();

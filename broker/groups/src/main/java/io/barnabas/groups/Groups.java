@@ -16,10 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 /** The handlers' access to the coordinator of groups. */
 public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
   /**
-   * Submits a command to this node's coordinator of a group, and responds with the outcome.
-   *
-   * @param operation the ACLs must allow it on the group
-   * @param refusal the response if there is no outcome
+   * Checks the ACLs, submits a command to the group's coordinator on this node, and responds to the
+   * call with the result.
+   * @param operation the operation that the client must be allowed on the group
+   * @param refusal builds the error response if the command is not authorized or fails
    */
   <A extends ApiMessage> void decide(
       Call call,
@@ -44,7 +44,8 @@ public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
       CompletableFuture<A> decided,
       Function<A, ApiMessage> response,
       Function<Errors, ApiMessage> refusal) {
-    // Members may wait minutes for each other, so a stopping node sends them away.
+    // A member may wait minutes for a rebalance, so a node that shuts down responds with
+    // NOT_COORDINATOR at once.
     call.onDrain(
         () -> decided.completeExceptionally(new NotCoordinatorException("The node stops")));
     Futures.respond(call, decided, response, refusal);
@@ -55,7 +56,11 @@ public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
         call.clientId(), "/" + call.client().remoteAddress().getAddress().getHostAddress());
   }
 
-  /** Reads the state of a group's partition. Fails as {@link Coordinator#read} does. */
+  /**
+   * Applies the reader to the replicated state of the {@code __consumer_offsets} partition that
+   * stores the group. Throws an {@code ApiException} if this node is not the group's coordinator or
+   * is still loading.
+   */
   <R> R read(String group, Function<GroupsState, R> reader) {
     return coordinator.read(group, reader);
   }

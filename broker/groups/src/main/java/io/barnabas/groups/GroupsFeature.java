@@ -28,7 +28,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 
-/** Classic, consumer and streams groups, and committed offsets, also in transactions. */
+/**
+ * The feature that serves the APIs of classic, consumer and streams groups and of committed
+ * offsets, including transactional offset commits.
+ */
 public final class GroupsFeature implements Feature {
   private final World world;
   private final NodeSettings settings;
@@ -40,7 +43,6 @@ public final class GroupsFeature implements Feature {
   private final Groups groups;
   private final LagSampler lags;
 
-  /** Coordinates no group before it starts. */
   public GroupsFeature(
       World world,
       NodeSettings settings,
@@ -67,20 +69,27 @@ public final class GroupsFeature implements Feature {
   }
 
   /**
-   * The group coordinator, for metrics, the markers of transactions and the extension's handlers.
+   * Returns the group coordinator, which is also used by metrics, transaction markers and the
+   * handlers of share groups.
    */
   public Coordinator<GroupsState, GroupCommand> coordinator() {
     return groups.coordinator();
   }
 
-  /** The offsets in the partitions that this node has loaded, for backups. */
+  /**
+   * Returns the committed offsets for backups, keyed by the number of each {@code
+   * __consumer_offsets} partition that this node has loaded.
+   */
   public Map<Integer, OffsetsSnapshot> loadedOffsets() {
     Map<Integer, OffsetsSnapshot> offsets = new TreeMap<>();
     coordinator().loadedStates().forEach((number, state) -> offsets.put(number, state.offsets()));
     return offsets;
   }
 
-  /** For metrics; see {@link LagSampler#overduePartitions}. */
+  /**
+   * Returns, for metrics, the number of partitions in which each group is stuck, by group ID. See
+   * {@link LagSampler#overduePartitions}.
+   */
   public Map<String, Long> overduePartitions() {
     return lags.overduePartitions();
   }

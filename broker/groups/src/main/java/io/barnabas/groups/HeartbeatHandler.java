@@ -10,13 +10,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Heartbeat, versions 0 to 4: a member of a classic group shows that it is alive, and learns
- * whether it has to join again. Version 1 has a throttle time, 3 static members, 4 the compact
- * encoding.
- *
- * <p>While the coordinator loads its groups, it cannot know whether the member has to join again.
- * The response has no error then, because some clients give up all their partitions after any
- * error.
+ * Handles Heartbeat, versions 0 to 4, by which a member of a classic group keeps its session alive
+ * and learns whether it must rejoin. Version 1 adds a throttle time, 3 static members, 4 the
+ * compact encoding.
+ * <p>While the coordinator is loading, it cannot tell whether the member must rejoin. It responds
+ * without an error, because some clients revoke all their partitions after any error.
  */
 final class HeartbeatHandler extends Handler<HeartbeatRequestData> {
   private final Groups groups;

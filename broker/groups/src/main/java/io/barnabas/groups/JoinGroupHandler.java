@@ -17,18 +17,17 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * JoinGroup, versions 0 to 9: takes a member into a group of the classic protocol. Responds when
- * all members have joined the next generation, or were waited for long enough.
- *
+ * Handles JoinGroup, versions 0 to 9, which adds a member to a classic group. Responds when all
+ * members have joined the next generation, or the rebalance timeout has passed. The versions add:
  * <ul>
- *   <li>1: a time-out for rebalances besides that of the session
- *   <li>2: a throttle time
- *   <li>4: a newcomer gets an id first, with MEMBER_ID_REQUIRED, and comes back with it
- *   <li>5: static members
- *   <li>6: compact encoding
- *   <li>7: the response has the group's protocol type, and may have no protocol's name
- *   <li>8: why the member joins
- *   <li>9: a leader may be told that it need not assign anew
+ * <li>1: a rebalance timeout separate from the session timeout
+ * <li>2: a throttle time
+ * <li>4: a new member first gets its ID with MEMBER_ID_REQUIRED, and joins again with it
+ * <li>5: static members
+ * <li>6: compact encoding
+ * <li>7: the protocol type in the response, and a nullable protocol name
+ * <li>8: the member's reason for joining
+ * <li>9: a leader can be told to skip the assignment
  * </ul>
  */
 final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
@@ -59,7 +58,7 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
             call.version() >= FIRST_WITHOUT_ASSIGNING,
             new UUID(drawn.getMostSignificantBits(), drawn.getLeastSignificantBits()).toString(),
             images.get());
-    // A member may wait for minutes, so the refusal must not keep the whole request.
+    // A member may wait for minutes, so the error callback must not retain the whole request.
     String memberId = request.memberId();
     groups.<JoinGroupResponseData>decide(
         call,

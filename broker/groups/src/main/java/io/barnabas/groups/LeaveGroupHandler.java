@@ -49,7 +49,10 @@ final class LeaveGroupHandler extends Handler<LeaveGroupRequestData> {
         error -> new LeaveGroupResponseData().setErrorCode(error.code()));
   }
 
-  /** Older versions have one member, so its error becomes the error of the response. */
+  /**
+   * Converts a LeaveGroup response for versions before 3, which have a single member: that member's
+   * error becomes the top-level error.
+   */
   private static ApiMessage ofOne(LeaveGroupResponseData response) {
     short error =
         response.members().isEmpty()

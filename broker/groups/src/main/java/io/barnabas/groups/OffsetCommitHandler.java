@@ -8,17 +8,16 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * OffsetCommit, versions 2 to 10: a group says how far it has read. Responds when the offsets are
- * replicated.
- *
+ * Handles OffsetCommit, versions 2 to 10, which stores a group's consumed offsets. Responds when
+ * the offsets are replicated. The versions add:
  * <ul>
- *   <li>3: a throttle time
- *   <li>5: no retention time in the request
- *   <li>6: leader epochs
- *   <li>7: static members
- *   <li>8: compact encoding
- *   <li>9: members of groups of the consumer protocol, with their epochs
- *   <li>10: topic ids instead of names
+ * <li>3: a throttle time
+ * <li>5: no retention time in the request
+ * <li>6: leader epochs
+ * <li>7: static members
+ * <li>8: compact encoding
+ * <li>9: member epochs of the consumer protocol
+ * <li>10: topic IDs instead of names
  * </ul>
  */
 final class OffsetCommitHandler extends Handler<OffsetCommitRequestData> {
@@ -31,7 +30,7 @@ final class OffsetCommitHandler extends Handler<OffsetCommitRequestData> {
 
   @Override
   public void handle(OffsetCommitRequestData request, Call call) {
-    // An admin client's commit is a reset even if it is refused or times out.
+    // An admin client's commit is audited as an offset reset even if it is refused or times out.
     boolean isOfAdmin = request.memberId().isEmpty() && Groups.client(call).isAdmin();
     commits.commit(
         call,

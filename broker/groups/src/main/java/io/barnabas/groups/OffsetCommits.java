@@ -85,8 +85,9 @@ final class OffsetCommits {
   }
 
   /**
-   * Whether a reset goes to before the group's offsets at a mirror's source. The mirror would move
-   * the group forward again within seconds, so the whole reset is refused.
+   * Returns whether an offset reset goes below the group's offset in a mirror's source cluster for
+   * any partition. The mirror would move the offset forward again within seconds, so the caller
+   * refuses the whole reset.
    */
   private static boolean isUndoneByMirror(OffsetCommitRequestData reset, ClusterImage image) {
     for (OffsetCommitRequestTopic topic : reset.topics()) {
@@ -102,8 +103,8 @@ final class OffsetCommits {
   }
 
   /**
-   * Adds the partitions that the client may commit to {@code known}, and refusals of the others to
-   * {@code unknown}.
+   * Splits one topic of an offset commit. Partitions that exist and are authorized are added to
+   * {@code known}, and an error for each other partition is added to {@code unknown}.
    */
   private static void sort(
       OffsetCommitRequestTopic topic,
@@ -118,7 +119,7 @@ final class OffsetCommits {
             .setName(found.map(TopicImage::name).orElse(topic.name()))
             .setTopicId(found.map(TopicImage::id).orElse(topic.topicId()));
     OffsetCommitResponseTopic refused = responseFor(topic);
-    // An unknown topic id has no name to check the rules against.
+    // An unknown topic ID has no name to check the ACLs against.
     boolean isAllowed =
         (topics.byId() && found.isEmpty())
             || access.allows(AclOperation.READ, ResourceType.TOPIC, of.name());
@@ -140,7 +141,10 @@ final class OffsetCommits {
     }
   }
 
-  /** Joins two responses about different partitions, perhaps of the same topics. */
+  /**
+   * Merges the partitions of the second OffsetCommit response into the first, and returns the
+   * first. Both may list the same topics, but not the same partitions.
+   */
   static OffsetCommitResponseData with(
       OffsetCommitResponseData response, OffsetCommitResponseData unknown) {
     Map<TopicKey, OffsetCommitResponseTopic> byTopic = new HashMap<>();
@@ -162,9 +166,11 @@ final class OffsetCommits {
     }
   }
 
-  /** The same error for all partitions. */
+  /**
+   * Builds an OffsetCommit response that has the given error for every partition of the request.
+   */
   static OffsetCommitResponseData refusal(OffsetCommitRequestData request, Errors error) {
-    // The batch that was too large holds the client's commit.
+    // If the coordinator's batch was too large, the client is told that its commit was.
     Errors told =
         error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE
             ? Errors.INVALID_COMMIT_OFFSET_SIZE

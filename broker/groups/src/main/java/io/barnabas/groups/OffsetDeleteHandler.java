@@ -17,8 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * OffsetDelete, version 0: forgets offsets that a group committed, of topics that its members do
- * not read.
+ * Handles OffsetDelete, version 0, which deletes a group's committed offsets for topics that its
+ * members are not subscribed to.
  */
 final class OffsetDeleteHandler extends Handler<OffsetDeleteRequestData> {
   private final Supplier<ClusterImage> images;

@@ -59,7 +59,10 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   private static final int FIRST_WITH_MANY = 8;
   private static final int FIRST_WITH_TOPIC_IDS = 10;
 
-  /** As {@link CoordinatorCheck#confirm}. */
+  /**
+   * Confirms that this node is still the coordinator of the given groups, and returns a predicate
+   * that is true for each confirmed group ID. Implemented by {@link CoordinatorCheck#confirm}.
+   */
   interface Leadership {
     Predicate<String> confirm(Call call, ClusterImage image, Collection<String> groups);
   }
@@ -90,7 +93,8 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
     Set<String> askedWhole = new HashSet<>();
     for (OffsetFetchRequestGroup group : asked) {
       if (group.topics() == null && !askedWhole.add(group.groupId())) {
-        // Repeated, a short request could have a response of any size.
+        // Repeated requests for all offsets of one group are skipped, or a small request could
+        // cause a response of any size.
         continue;
       }
       if (!allowed.contains(group.groupId())) {
@@ -113,9 +117,10 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   }
 
   /**
-   * Reads the replicated state. An offset is stable if neither the newest nor the replicated state
-   * has an open transaction for it. The newest state is read first. A transaction that begins and
-   * commits between the two reads has its offsets in the replicated state.
+   * Reads a group's committed offsets from the replicated state. If stable offsets are required, a
+   * partition counts as unstable if the newest or the replicated state has an open transaction for
+   * it. The newest state is read first, so that a transaction that begins and commits between the
+   * two reads has its offsets in the replicated state.
    */
   private OffsetFetchResponseGroup read(
       OffsetFetchRequestGroup group, Call call, boolean requireStable) {
@@ -142,7 +147,8 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
     if (refusal != Errors.NONE) {
       return OffsetFetchResponse.groupError(group, refusal, call.version());
     }
-    // Taken after the state, so it has every topic that was committed for and still exists.
+    // The image is read after the group's state, so it has every existing topic for which the
+    // state has offsets.
     CommittedTopics topics =
         new CommittedTopics(groups.coordinator().image(), call.version() >= FIRST_WITH_TOPIC_IDS);
     Committed committed = new Committed(state, group.groupId(), unstable);

@@ -37,7 +37,10 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
   private static final byte DESCRIPTION_ERROR = 2;
   private static final byte DESCRIPTION_AVAILABLE = 3;
 
-  /** For the descriptions in one response. Parsed, they take many times their size. */
+  /**
+   * Limits the total serialized size of the topology descriptions in one response, because a parsed
+   * description needs many times its size in heap.
+   */
   private static final int MAX_DESCRIPTIONS_BYTES = 2 * TopologyDescriptions.MAX_BYTES;
 
   /** A group, and the serialized description of its topology. */
@@ -112,7 +115,10 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
     }
   }
 
-  /** A group with a topic that the client may not see is not described at all. */
+  /**
+   * Describes a streams group, or returns TOPIC_AUTHORIZATION_FAILED if the client may not describe
+   * one of the group's topics.
+   */
   private DescribedGroup describe(GroupsState state, String group, Access access) {
     if (!StreamsReads.topics(state, group).stream()
         .allMatch(topic -> AccessChecks.showsTopic(access, topic))) {

@@ -70,14 +70,20 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
         error -> StreamsResult.refusal(error, error.message()).response());
   }
 
-  /** Whether the member is in the group, and has the group's topology. */
+  /**
+   * Returns whether a heartbeat response shows that the member is in the group and that its
+   * topology is not stale.
+   */
   private static boolean runsTopology(StreamsGroupHeartbeatResponseData response) {
     return response.errorCode() == Errors.NONE.code()
         && response.status().stream()
             .noneMatch(it -> it.statusCode() == Status.STALE_TOPOLOGY.code());
   }
 
-  /** Checks all that needs no state here, so that the coordinator's thread has less to do. */
+  /**
+   * Validates and authorizes a streams heartbeat, and builds its coordinator command. All checks
+   * that need no group state are made on the caller's thread, to relieve the coordinator's thread.
+   */
   private GroupCommand command(StreamsGroupHeartbeatRequestData request, Call call) {
     if (!images.get().features().containsKey(Features.STREAMS_VERSION)) {
       throw new UnsupportedVersionException("The cluster's streams.version is 0.");

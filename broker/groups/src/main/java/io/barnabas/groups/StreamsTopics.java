@@ -24,32 +24,41 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Creates the changelog and repartition topics of streams groups, in the name of the member that
- * found them missing. Its heartbeat does not wait. A later one tells the member why the creation
- * has failed. Thread-safe, and never waits.
+ * Creates the missing changelog and repartition topics of streams groups, on behalf of the member
+ * whose heartbeat found them missing. The heartbeat does not wait for the creation; a later
+ * heartbeat response reports a failure. Thread-safe and non-blocking.
  */
 final class StreamsTopics {
-  /** The most groups that are remembered, and the most topics in one request. */
+  /**
+   * The limit for the number of groups whose last creation attempt is remembered, and for the
+   * number of topics in one CreateTopics request.
+   */
   private static final int MOST = 1_000;
 
   private static final int MOST_REASON_CHARACTERS = 1_000;
   private static final int TIMEOUT_MS = 30_000;
   private static final short DEFAULT = -1;
 
-  /** The last creation for a group, and the reason if one has failed. */
+  /**
+   * The latest attempt to create a group's internal topics: whether a request is in flight, and the
+   * reason of the last failure, if any.
+   */
   private record Attempt(boolean isUnderWay, Optional<String> failure) {}
 
   private final InternalClient client;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Oldest first. Under the lock. */
+  /** The latest creation attempt by group ID, oldest first. Guarded by lock. */
   private final LinkedHashMap<String, Attempt> attempts = new LinkedHashMap<>();
 
   StreamsTopics(InternalClient client) {
     this.client = client;
   }
 
-  /** Begins to create the topics that a group waits for, and returns the member's response. */
+  /**
+   * Starts to create the internal topics that a streams group lacks, and returns the member's
+   * heartbeat response, with the reason of an earlier failure added to its status.
+   */
   StreamsGroupHeartbeatResponseData create(String group, StreamsResult response, Call call) {
     if (response.toCreate().isEmpty()) {
       return response.response();
@@ -77,7 +86,10 @@ final class StreamsTopics {
             .toList();
   }
 
-  /** Asks the controller, unless a request is under way. Returns why the last one has failed. */
+  /**
+   * Sends a CreateTopics request for the group to the controller, unless one is in flight. Returns
+   * the reason why the previous request failed, if it did.
+   */
   private Optional<String> begin(String group, List<InternalTopic> topics, Call call) {
     Attempt last;
     lock.lock();
@@ -116,7 +128,10 @@ final class StreamsTopics {
     return wanted;
   }
 
-  /** A topic may exist already, because this node hears of new ones a moment late. */
+  /**
+   * Returns the first failure in a CreateTopics response. TOPIC_ALREADY_EXISTS is no failure,
+   * because this node's metadata may lag behind the controller's.
+   */
   private static Optional<String> failureIn(ApiMessage response) {
     return ((CreateTopicsResponseData) response)
         .topics().stream()

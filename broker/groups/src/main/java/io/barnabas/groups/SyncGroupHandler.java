@@ -12,15 +12,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * SyncGroup, versions 0 to 5: a member fetches its assignment, and the leader brings all of them.
- * Responds when the leader has brought them.
- *
+ * Handles SyncGroup, versions 0 to 5, by which a classic group's leader sends all assignments and
+ * each member fetches its own. Responds once the leader's assignments have arrived. The versions
+ * add:
  * <ul>
- *   <li>1: a throttle time
- *   <li>3: static members
- *   <li>4: compact encoding
- *   <li>5: protocol type and name in request and response; a request without them, or with others
- *       than the group's, is INCONSISTENT_GROUP_PROTOCOL
+ * <li>1: a throttle time
+ * <li>3: static members
+ * <li>4: compact encoding
+ * <li>5: the protocol type and name; if they are missing or differ from the group's, the error is
+ * INCONSISTENT_GROUP_PROTOCOL
  * </ul>
  */
 final class SyncGroupHandler extends Handler<SyncGroupRequestData> {

@@ -52,7 +52,10 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
   private static final int FIRST_THAT_ADDS = 5;
   private static final int FIRST_WITH_TOPIC_IDS = 6;
 
-  /** The last version of OffsetCommit with the errors of older clients. */
+  /**
+   * The last OffsetCommit version without the error codes for member epochs. TxnOffsetCommit
+   * requests before version 6 are handled like this version.
+   */
   private static final int OLD_ERRORS = 8;
 
   private final Replicas replicas;
@@ -106,7 +109,10 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
     return request.groupId().isEmpty() ? Errors.INVALID_GROUP_ID : Errors.NONE;
   }
 
-  /** The partition with the group's offsets, which this node must lead. */
+  /**
+   * Returns this node's replica of the {@code __consumer_offsets} partition that stores the group.
+   * Throws NotCoordinatorException unless that replica is the leader.
+   */
   private Replica offsetsOf(String group) {
     OptionalInt number = groups.coordinator().partitionOf(group);
     return number.stream()
@@ -117,7 +123,10 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
         .orElseThrow(() -> new NotCoordinatorException("This node does not coordinate " + group));
   }
 
-  /** Commits once the transaction's coordinator has confirmed the partition. */
+  /**
+   * Asks the transaction coordinator to confirm that the offsets partition is part of the
+   * transaction, and then commits the offsets or responds with the error.
+   */
   private void verify(
       Call call,
       TxnOffsetCommitRequestData request,
@@ -165,7 +174,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
     call.respond(toResponse(OffsetCommits.refusal(plain(request), error)));
   }
 
-  /** The same offsets as a commit without a transaction. */
+  /** Converts a TxnOffsetCommit request to an OffsetCommit request with the same offsets. */
   private static OffsetCommitRequestData plain(TxnOffsetCommitRequestData request) {
     OffsetCommitRequestData plain =
         new OffsetCommitRequestData()

@@ -4,11 +4,17 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 
-/** Shares partitions out. */
+/**
+ * A server-side assignor, which divides the partitions of a consumer group's subscribed topics
+ * among its members.
+ */
 public sealed interface Assignor permits RangeAssignor, UniformAssignor {
   String name();
 
-  /** The partitions of each member. The result has an entry for every member. */
+  /**
+   * Computes the target partitions of each member, by member ID. The result has an entry for every
+   * member.
+   */
   Map<String, NavigableSet<PartitionId>> assign(AssignorInput input);
 
   static Optional<Assignor> named(String name) {

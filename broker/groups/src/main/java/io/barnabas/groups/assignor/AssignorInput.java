@@ -12,19 +12,17 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The partitions that are to be shared out, and the members that get them.
- *
- * @param members by id
- * @param partitions the number of partitions of each topic that a member has subscribed to
+ * The input of an assignor: a consumer group's members and the topics that they subscribe to.
+ * @param members the members by member ID
+ * @param partitions the number of partitions of each subscribed topic, by topic ID
  */
 public record AssignorInput(
     SortedMap<String, Member> members, SortedMap<Uuid, Integer> partitions) {
   /**
-   * A member.
-   *
-   * @param instanceId the id of a static member
-   * @param topics the existing topics to which it has subscribed
-   * @param before its previous target
+   * A group member as an assignor's input.
+   * @param instanceId the group instance ID, if the member is static
+   * @param topics the IDs of the existing topics that the member subscribes to
+   * @param before the member's previous target assignment
    */
   public record Member(
       Optional<String> instanceId, SortedSet<Uuid> topics, NavigableSet<PartitionId> before) {}
@@ -40,7 +38,7 @@ public record AssignorInput(
     return shares;
   }
 
-  /** All partitions, in their order. */
+  /** Returns all partitions of the subscribed topics, sorted by topic ID and partition number. */
   List<PartitionId> all() {
     List<PartitionId> all = new ArrayList<>();
     partitions.forEach((topic, count) -> {

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
-/** A partition, by the id of its topic. Sorted by that and then by number. */
+/** Identifies a partition by topic ID and partition number, and sorts in that order. */
 public record PartitionId(Uuid topic, int number) implements Comparable<PartitionId> {
   private static final Comparator<PartitionId> ORDER =
       Comparator.comparing(PartitionId::topic).thenComparingInt(PartitionId::number);
 
-  /** The numbers of these partitions, in order, by topic. */
+  /** Groups partitions by topic ID, with each topic's partition numbers in ascending order. */
   public static SortedMap<Uuid, List<Integer>> byTopic(Collection<PartitionId> partitions) {
     SortedMap<Uuid, List<Integer>> byTopic = new TreeMap<>();
     for (PartitionId each : new TreeSet<>(partitions)) {

@@ -34,7 +34,10 @@ public final class RangeAssignor implements Assignor {
     return shares;
   }
 
-  /** Topics that the same members read are assigned in the same way. */
+  /**
+   * Groups the topics by the list of member IDs that subscribe to them. Topics with the same
+   * subscribers are assigned identically.
+   */
   private static Map<List<String>, List<Uuid>> topicsByReaders(AssignorInput input) {
     Map<Uuid, List<String>> readers = new TreeMap<>();
     input

@@ -19,7 +19,10 @@ import org.apache.kafka.common.Uuid;
 public final class UniformAssignor implements Assignor {
   static final String NAME = "uniform";
 
-  /** Far more than it takes to come to an end as a rule; the next assignment goes on from there. */
+  /**
+   * Limits the passes that move partitions to even out an assignment. Far fewer usually suffice,
+   * and otherwise the next assignment continues from the result.
+   */
   private static final int MOST_PASSES = 50;
 
   @Override
@@ -79,8 +82,9 @@ public final class UniformAssignor implements Assignor {
   // --- members with different subscriptions
 
   /**
-   * Takes time in proportion to the partitions and to the subscriptions of all members, times a
-   * logarithm. So even the largest group does not hold up other groups for long.
+   * Assigns partitions as evenly as possible when members have different subscriptions. The time is
+   * proportional to the number of partitions and subscriptions, times a logarithm, so a large group
+   * does not delay other groups for long.
    */
   private static void shareAsMayBe(
       AssignorInput input,
@@ -93,8 +97,8 @@ public final class UniformAssignor implements Assignor {
             member
                 .topics()
                 .forEach(topic -> readers.computeIfAbsent(topic, _ -> new ArrayList<>()).add(id)));
-    // Topics with few readers go first, so that members with more choice stay free for these
-    // topics.
+    // Topics with few subscribers are assigned first, before those members are filled with
+    // partitions that others could take.
     List<Uuid> topics =
         input.partitions().keySet().stream()
             .filter(readers::containsKey)
@@ -123,8 +127,8 @@ public final class UniformAssignor implements Assignor {
   }
 
   /**
-   * The readers of one topic, ordered by their number of partitions of all topics. Valid as long as
-   * only this object changes their shares.
+   * The subscribers of one topic, ordered by how many partitions each is assigned in total. The
+   * order is valid only while no other object changes their assignments.
    */
   private static final class Readers {
     private record Load(int size, String id) {}
@@ -160,7 +164,11 @@ public final class UniformAssignor implements Assignor {
       owners.put(partition, id);
     }
 
-    /** Each move makes the sum of the squares of all sizes smaller, so there is an end. */
+    /**
+     * Moves a partition to the least loaded subscriber if its owner has at least two partitions
+     * more, and returns whether it moved. Each move reduces the sum of the squared loads, so
+     * balancing terminates.
+     */
     boolean move(PartitionId partition) {
       String owner = MapValues.require(owners, partition);
       Load idlest = loads.first();

@@ -22,12 +22,16 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Decides requests to join a classic group. */
 public final class ClassicJoins {
-  /** How long the other members wait for a newcomer, which may have gone away. */
+  /**
+   * The session timeout of a new member until its first join completes, after which it is removed
+   * because it may have disconnected.
+   */
   private static final long NEWCOMER_TIMEOUT_MS = 300_000;
 
   /**
-   * The limit for the metadata of all members of a group. A group is stored as one record, so more
-   * could not be stored. It would also fill the heap of one coordinator after the other.
+   * Limits the total protocol metadata of a classic group's members. The group is stored as one
+   * record, so a larger group could not be stored, and would fill the heap of each coordinator in
+   * turn.
    */
   private static final long MAX_METADATA_BYTES = 16 << 20;
 
@@ -61,7 +65,7 @@ public final class ClassicJoins {
     }
 
     Newcomer as(String memberId) {
-      // Before version 1 there was one time-out for both.
+      // JoinGroup version 0 has no rebalance timeout, so the session timeout is used.
       int rebalanceTimeoutMs =
           data().rebalanceTimeoutMs() < 0 ? data().sessionTimeoutMs() : data().rebalanceTimeoutMs();
       return new Newcomer(
@@ -124,7 +128,10 @@ public final class ClassicJoins {
         : Errors.INCONSISTENT_GROUP_PROTOCOL;
   }
 
-  /** The size of all members' metadata, once this member has joined. */
+  /**
+   * Returns the total bytes of protocol metadata that the group's members would have after this
+   * join.
+   */
   private static long metadataBytes(ClassicGroup group, Request request) {
     return Protocol.bytes(request.protocols())
         + group.members().values().stream()
@@ -172,7 +179,10 @@ public final class ClassicJoins {
     rebalance.changed(step, changed, request.trigger(GroupCause.MEMBER_JOINED, member));
   }
 
-  /** A static member is back under a new id. The old id is fenced. */
+  /**
+   * Replaces a static member that has rejoined under a new member ID, and fences the old ID. A
+   * stable group whose protocol stays the same does not rebalance.
+   */
   private void replace(
       GroupStep step, ClassicGroup group, ClassicMember before, Request request, String id) {
     step.refuseJoin(before, before.id(), Errors.FENCED_INSTANCE_ID);
@@ -192,7 +202,11 @@ public final class ClassicJoins {
     }
   }
 
-  /** A client that might take itself for a leader that has to assign anew is not told it leads. */
+  /**
+   * Builds the JoinGroup response for a static member that rejoins without a rebalance. A client
+   * too old for SkipAssignment is not told that it is the leader, because it would compute a new
+   * assignment.
+   */
   private static JoinGroupResponseData back(
       ClassicGroup before, ClassicGroup group, Request request, String id) {
     JoinGroupResponseData response = ClassicRebalance.joined(group, id);
@@ -218,7 +232,7 @@ public final class ClassicJoins {
         switch (group.state()) {
           // The member may have missed the response.
           case COMPLETING -> same;
-          // A leader joins again because it wants to assign anew.
+          // A leader rejoins in order to compute a new assignment, so the group must rebalance.
           case STABLE -> same && !group.isLeader(id);
           default -> false;
         };
@@ -226,7 +240,8 @@ public final class ClassicJoins {
       step.respond(request.waiter(), ClassicRebalance.joined(group, id));
       return;
     }
-    // The client has forgotten its earlier request to join.
+    // An earlier JoinGroup of this member that is still waiting is superseded, and gets an
+    // error.
     step.refuseJoin(member, id, Errors.REBALANCE_IN_PROGRESS);
     ClassicGroup ready = group;
     if (group.is(State.COMPLETING)) {

@@ -18,7 +18,10 @@ import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMe
 import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.HashTreePSet;
 
-/** How a group comes from one generation to the next. Changes the group in the step. */
+/**
+ * Runs the rebalances of classic groups, which lead from one generation to the next. All changes
+ * are recorded in the given {@code GroupStep}.
+ */
 public final class ClassicRebalance {
   private final GroupLimits limits;
 
@@ -26,10 +29,13 @@ public final class ClassicRebalance {
     this.limits = limits;
   }
 
-  /** Takes a group in which a member has joined, left or changed. */
+  /**
+   * Handles a classic group in which a member has joined, left or changed. Starts a rebalance, or
+   * completes the current join phase if all members have now joined.
+   */
   void changed(GroupStep step, ClassicGroup group, GroupTrigger trigger) {
     if (group.is(State.PREPARING)) {
-      // All members join during a rebalance. Only those that go are events.
+      // Every member joins during a rebalance, so only departures are recorded in the history.
       if (trigger.cause().isTimeout() || trigger.cause() == GroupCause.MEMBER_LEFT) {
         step.history(group.id()).memberChanged(group.generation(), trigger);
       }
@@ -43,7 +49,10 @@ public final class ClassicRebalance {
     }
   }
 
-  /** Has all members join again. */
+  /**
+   * Starts a rebalance, in which all members must rejoin. A group that was empty first waits for
+   * the initial rebalance delay.
+   */
   public void begin(GroupStep step, ClassicGroup before, GroupTrigger trigger) {
     step.history(before.id())
         .rebalanceStarted(before.generation(), before.is(State.COMPLETING), trigger);
@@ -64,7 +73,10 @@ public final class ClassicRebalance {
     }
   }
 
-  /** Members that wait for an assignment have to join again instead. */
+  /**
+   * Clears all members' assignments, and fails their waiting SyncGroup requests with
+   * REBALANCE_IN_PROGRESS so that they rejoin.
+   */
   private static ClassicGroup withoutAssignments(GroupStep step, ClassicGroup before) {
     ClassicGroup group = before;
     for (ClassicMember member : before.members().values()) {
@@ -75,7 +87,10 @@ public final class ClassicRebalance {
     return group;
   }
 
-  /** Ends the wait if all members have joined, unless the group gathers its first members. */
+  /**
+   * Completes the join phase if all members have joined and the group is not in its initial
+   * rebalance delay. Returns whether it did.
+   */
   private boolean completeIfAllJoined(GroupStep step, ClassicGroup group) {
     if (group.gathering().isEmpty() && group.allHaveJoined()) {
       complete(step, group);
@@ -84,7 +99,10 @@ public final class ClassicRebalance {
     return false;
   }
 
-  /** The wait for the first members is over, or begins anew if some came meanwhile. */
+  /**
+   * Handles the end of the initial rebalance delay. Extends the delay if members joined during it
+   * and time is left, and otherwise completes the join phase.
+   */
   public void gathered(GroupStep step, ClassicGroup group) {
     if (group.gathering().isEmpty()) {
       return;
@@ -100,14 +118,20 @@ public final class ClassicRebalance {
     step.timer(new GroupTimer.Gather(group.id()), delay);
   }
 
-  /** The wait for members to join again is over. */
+  /**
+   * Handles the expiry of the rebalance timeout by completing the join phase without the members
+   * that have not rejoined.
+   */
   public void joinTimedOut(GroupStep step, ClassicGroup group) {
     if (group.is(State.PREPARING) && group.gathering().isEmpty()) {
       complete(step, group);
     }
   }
 
-  /** Makes a generation of the members that have joined, and of all static members. */
+  /**
+   * Completes the join phase of a rebalance. The next generation consists of the members that have
+   * rejoined and all static members; the rest are removed.
+   */
   private void complete(GroupStep step, ClassicGroup before) {
     ClassicGroup group = before;
     for (ClassicMember member : before.members().values()) {
@@ -144,7 +168,10 @@ public final class ClassicRebalance {
     return GroupTrigger.of(cause, member.name()).after(group.rebalanceTimeoutMs());
   }
 
-  /** Empty if there are members and none of them could lead. */
+  /**
+   * Returns the group with a leader that has rejoined, choosing a new leader if necessary. The
+   * result is empty if the group has members but none has rejoined.
+   */
   private static Optional<ClassicGroup> withLeader(ClassicGroup group) {
     boolean leads =
         group.leader().flatMap(group::member).filter(ClassicMember::awaitsJoin).isPresent();
@@ -170,7 +197,10 @@ public final class ClassicRebalance {
     return group;
   }
 
-  /** The response that tells a member of the generation. */
+  /**
+   * Builds a member's successful JoinGroup response for the current generation. Only the leader's
+   * response lists the members.
+   */
   static JoinGroupResponseData joined(ClassicGroup group, String memberId) {
     JoinGroupResponseData response =
         new JoinGroupResponseData()
@@ -201,14 +231,18 @@ public final class ClassicRebalance {
     changed(step, group.without(member.id()), trigger);
   }
 
-  /** A member, or a newcomer that was given an id, has been silent for too long. */
+  /**
+   * Handles an expired session by removing the member, or the pending member that was given an ID
+   * but has not joined with it.
+   */
   public void sessionTimedOut(GroupStep step, ClassicGroup group, String memberId) {
     if (group.pendingJoin().contains(memberId)) {
       dropNewcomer(step, group, memberId);
       return;
     }
     Optional<ClassicMember> member = group.member(memberId);
-    // A member that waits for a response is not silent. But a newcomer may have gone away.
+    // A member that waits for a response cannot send heartbeats, so it stays. A new member is
+    // removed anyway, as it may have disconnected.
     if (member.isPresent()
         && (member.get().isNew() || !(member.get().awaitsJoin() || member.get().awaitsSync()))) {
       GroupTrigger silent = GroupTrigger.of(GroupCause.SESSION_TIMEOUT, member.get().name());
@@ -220,7 +254,10 @@ public final class ClassicRebalance {
     }
   }
 
-  /** Stops waiting for a newcomer that was given an id. */
+  /**
+   * Removes a pending member, which was given an ID but has not joined with it, and completes the
+   * join phase if the group waited only for that member.
+   */
   void dropNewcomer(GroupStep step, ClassicGroup group, String memberId) {
     ClassicGroup left = group.withPendingJoin(group.pendingJoin().minus(memberId));
     step.cancel(new GroupTimer.Session(group.id(), memberId));
@@ -230,7 +267,10 @@ public final class ClassicRebalance {
     }
   }
 
-  /** Members have not asked for their assignment for too long. */
+  /**
+   * Removes the members that have not sent SyncGroup within the rebalance timeout, and starts a new
+   * rebalance.
+   */
   public void syncTimedOut(GroupStep step, ClassicGroup before) {
     if (!(before.is(State.COMPLETING) || before.is(State.STABLE))
         || before.pendingSync().isEmpty()) {

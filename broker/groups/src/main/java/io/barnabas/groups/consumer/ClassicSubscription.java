@@ -20,14 +20,15 @@ import org.apache.kafka.common.protocol.types.SchemaException;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A classic consumer's subscription, from the metadata of its protocols. Only consumers use this
- * format.
- *
- * @param topics that it reads
- * @param owned its partitions
+ * A classic consumer's subscription, parsed from the protocol metadata of its JoinGroup request.
+ * @param topics the names of the subscribed topics
+ * @param owned the partitions that the consumer reports as its own
  */
 record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
-  /** Reads the metadata of the first protocol; empty if that is not in the consumers' format. */
+  /**
+   * Parses the subscription in the first protocol's metadata. The result is empty if the metadata
+   * is not in the consumer protocol's format.
+   */
   static Optional<ClassicSubscription> of(List<Protocol> protocols) {
     if (protocols.isEmpty()) {
       return Optional.empty();
@@ -45,7 +46,10 @@ record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
     }
   }
 
-  /** The partitions of existing topics in an assignment of the classic protocol. */
+  /**
+   * Parses a classic member's serialized assignment, and returns its partitions of existing topics.
+   * Returns none if it cannot be parsed.
+   */
   static Set<PartitionId> assigned(Bytes assignment, ClusterImage image) {
     if (assignment.size() == 0) {
       return Set.of();
@@ -60,7 +64,7 @@ record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
     }
   }
 
-  /** The existing partitions with these names. */
+  /** Converts partitions from topic names to topic IDs, leaving out topics that do not exist. */
   static Set<PartitionId> ids(Collection<TopicPartition> partitions, ClusterImage image) {
     Set<PartitionId> ids = new TreeSet<>();
     for (TopicPartition partition : partitions) {
@@ -72,7 +76,10 @@ record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
     return ids;
   }
 
-  /** An assignment in the format for a consumer with these protocols. */
+  /**
+   * Serializes partitions as a classic consumer assignment, in the format version that the member's
+   * first protocol uses.
+   */
   static Bytes assignment(
       Collection<PartitionId> partitions, List<Protocol> protocols, ClusterImage image) {
     List<TopicPartition> named = new ArrayList<>();

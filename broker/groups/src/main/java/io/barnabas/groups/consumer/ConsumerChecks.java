@@ -27,9 +27,9 @@ final class ConsumerChecks {
   private ConsumerChecks() {}
 
   /**
-   * Checks a request by itself.
-   *
-   * @throws org.apache.kafka.common.errors.ApiException with a sentence for the client
+   * Validates the fields of a ConsumerGroupHeartbeat request, without regard to the group's state.
+   * @throws org.apache.kafka.common.errors.ApiException with a message for the client, if the
+   * request is invalid
    */
   static void check(
       ConsumerGroupHeartbeatRequestData request, int version, List<String> assignors) {
@@ -82,14 +82,20 @@ final class ConsumerChecks {
     return Optional.ofNullable(request.subscribedTopicRegex()).filter(text -> !text.isEmpty());
   }
 
-  /** Whether a member sends all its fields, as it does when it has missed a response. */
+  /**
+   * Returns whether a heartbeat is a full request, with all optional fields set. A member sends one
+   * when it may have missed a response.
+   */
   static boolean saysAll(ConsumerGroupHeartbeatRequestData request) {
     return request.rebalanceTimeoutMs() != NOT_SAID
         && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
         && request.topicPartitions() != null;
   }
 
-  /** The partitions that a member reports and may have; empty if the request has no report. */
+  /**
+   * Returns the partitions that a heartbeat reports as owned, limited to those that the member is
+   * assigned or is revoking. The result is empty if the heartbeat does not report partitions.
+   */
   static Optional<Set<PartitionId>> owned(
       ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
     if (request.topicPartitions() == null) {
@@ -116,7 +122,8 @@ final class ConsumerChecks {
     if (said > member.epoch()) {
       throw fenced("greater", said, member.epoch());
     }
-    // The member may have missed its new epoch. Then it may only own partitions of that epoch.
+    // The previous epoch is accepted, since the member may have missed a response, if all
+    // partitions that it owns are still assigned to it.
     boolean missedOne =
         said == member.current().previousEpoch()
             && request.topicPartitions() != null
@@ -139,10 +146,10 @@ final class ConsumerChecks {
   }
 
   /**
-   * The known static member that a request names.
-   *
-   * @throws UnknownMemberIdException if there is none
-   * @throws FencedInstanceIdException if another member has the instance id now
+   * Returns the static member with the given instance ID, after checking that it has the given
+   * member ID.
+   * @throws UnknownMemberIdException if the group has no such instance ID
+   * @throws FencedInstanceIdException if another member has the instance ID now
    */
   static ConsumerMember known(ConsumerGroup group, String instanceId, String memberId) {
     ConsumerMember member =

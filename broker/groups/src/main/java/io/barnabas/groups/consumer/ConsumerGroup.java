@@ -27,12 +27,12 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * A group of the consumer protocol (KIP-848), whose work is partitions. Immutable.
- *
- * @param metadataHash of the topics that were looked at for the group's epoch
- * @param regexes the members' regular expressions, by their text
- * @param seenImage the image with which the topics were resolved last. Lasts as long as the
- *     leadership
+ * The immutable state of a group of the consumer protocol (KIP-848), in which the coordinator
+ * assigns partitions.
+ * @param metadataHash the hash of the subscribed topics' metadata at the current group epoch
+ * @param regexes the topics matched by each of the members' regular expressions
+ * @param seenImage the metadata image with which the subscriptions were last resolved; kept only in
+ * memory, and lost when the coordinator changes
  */
 public record ConsumerGroup(
     String id,
@@ -41,14 +41,15 @@ public record ConsumerGroup(
     PMap<String, ResolvedRegex> regexes,
     Optional<SeenImage> seenImage)
     implements EpochGroup<ConsumerGroup, ConsumerMember, PartitionId> {
-  /** The type of these groups in requests and responses, and also their protocol type. */
+  /**
+   * The group type of consumer groups in requests and responses, which is also their protocol type.
+   */
   static final String TYPE = "consumer";
 
   /**
-   * The names that a regular expression matches.
-   *
-   * @param version of the cluster's image that was looked at
-   * @param resolvedMs when, by the wall clock
+   * The topic names that a subscription's regular expression matches.
+   * @param version the version of the metadata image that was searched
+   * @param resolvedMs the wall-clock time of the search
    */
   record ResolvedRegex(Set<String> topics, long version, long resolvedMs) {
     ResolvedRegex {
@@ -86,18 +87,20 @@ public record ConsumerGroup(
       bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.clientId());
       bytes += ofText(sent.rackId()) + ofText(sent.regex()) + ofTexts(sent.topics());
       bytes += sent.classic().map(classic -> ofProtocols(classic.protocols())).orElse(0L);
-      // Each partition is also in the member's last report.
+      // Counted twice, because each partition is also in the member's last report of owned
+      // partitions.
       bytes += 2 * ofAssignment(member.current().assigned(), member.current().revoking());
     }
     return bytes;
   }
 
   /**
-   * A member that has not reached the newest assignment may commit a partition that it has had all
-   * the time. Other partitions of the group's topics may belong to another member by now. That
-   * holds even if the member names its present epoch: it stays in that epoch while it gives up
-   * partitions one after the other. Kafka takes such a commit, which then overwrites the new
-   * owner's.
+   * Returns a function that gives each partition's error for a member's offset commit, or NONE. A
+   * member behind the newest assignment may commit only partitions that it has held since the epoch
+   * in its request, because other partitions of the group's topics may have a new owner.
+   * <p>That applies even if the request has the member's current epoch, which does not change while
+   * the member revokes partitions. Kafka accepts such a commit, which then overwrites the new
+   * owner's offset.
    */
   @Override
   public Function<TopicIdPartition, Errors> checkOwner(
@@ -109,8 +112,8 @@ public record ConsumerGroup(
     } else if (isPresent && named == assignmentEpoch()) {
       return _ -> Errors.NONE;
     }
-    // A classic member in its own generation need not lose all its partitions because it commits
-    // one that it gave up. But in a transaction, REBALANCE_IN_PROGRESS is fatal for the producer.
+    // REBALANCE_IN_PROGRESS lets a classic member of the current generation rejoin without
+    // losing all its partitions. But that error is fatal for a transactional producer.
     boolean mayRejoin = member.isClassic() && isPresent && command.transaction().isEmpty();
     Errors refusal = mayRejoin ? Errors.REBALANCE_IN_PROGRESS : stale;
     Set<String> topics = topics();
@@ -123,7 +126,10 @@ public record ConsumerGroup(
     };
   }
 
-  /** The names of all topics that a member reads, whether they are there or not. */
+  /**
+   * Returns the topic names that a member subscribes to by name or by regular expression, including
+   * topics that do not exist.
+   */
   Set<String> topicsOf(ConsumerMember member) {
     Set<String> names = new HashSet<>(member.metadata().topics());
     member
@@ -134,7 +140,7 @@ public record ConsumerGroup(
     return names;
   }
 
-  /** The names of all topics that any member reads. */
+  /** Returns the topic names that any member subscribes to by name or by regular expression. */
   public Set<String> topics() {
     Set<String> names = new TreeSet<>();
     members().values().forEach(member -> names.addAll(topicsOf(member)));
@@ -142,15 +148,18 @@ public record ConsumerGroup(
   }
 
   /**
-   * Whether this leader has compared all names with a regular expression, and the ACLs have not
-   * changed since.
+   * Returns whether this coordinator has matched the regular expression against all topic names,
+   * with no change of the ACLs since.
    */
   boolean isCompared(String regex, ClusterImage now) {
     return regexes.containsKey(regex)
         && seenImage.filter(last -> last.isComparedWith(regex, now)).isPresent();
   }
 
-  /** The partitions that other members have, or still have to give up. */
+  /**
+   * Returns the partitions that members other than the given one are assigned or are still
+   * revoking.
+   */
   Set<PartitionId> heldByOthers(String memberId) {
     Set<PartitionId> held = new HashSet<>();
     for (ConsumerMember member : members().values()) {
@@ -176,13 +185,14 @@ public record ConsumerGroup(
 
   @Override
   public ConsumerGroup with(Core<ConsumerMember, PartitionId> changed) {
-    // A group without members reads no topics, and would keep a whole image in memory.
+    // An empty group drops its metadata image, which it does not need and would keep in memory.
     Optional<SeenImage> kept = seenImage.filter(_ -> !changed.members().isEmpty());
     return new ConsumerGroup(id, changed, metadataHash, regexes, kept);
   }
 
   /**
-   * The newer of this image and the last one that the group saw. Commands can overtake each other.
+   * Returns the newer of the given metadata image and the one that the group last used. A command
+   * can carry an older image than its predecessor.
    */
   ClusterImage newest(ClusterImage image) {
     return seenImage

@@ -50,7 +50,7 @@ public final class ConsumerHeartbeats {
         : heartbeat(step, command);
   }
 
-  /** The response to a heartbeat that has changed nothing. */
+  /** Builds the ConsumerGroupHeartbeat error response for an exception. */
   public static ConsumerGroupHeartbeatResponseData refusal(ApiException reason) {
     return new ConsumerGroupHeartbeatResponseData()
         .setErrorCode(Errors.forException(reason).code())
@@ -78,9 +78,9 @@ public final class ConsumerHeartbeats {
         .setMemberEpoch(request.memberEpoch());
   }
 
-  // --- being there
+  // --- joining and regular heartbeats
 
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  @SuppressWarnings("ReferenceEquality") // An unchanged part of the image is the same object.
   private ConsumerGroupHeartbeatResponseData heartbeat(
       GroupStep step, GroupCommand.ConsumerHeartbeat command) {
     ConsumerGroupHeartbeatRequestData request = command.request();
@@ -123,7 +123,10 @@ public final class ConsumerHeartbeats {
     return request.instanceId() != null && group.staticMember(request.instanceId()).isPresent();
   }
 
-  /** A field that the request leaves out has not changed. */
+  /**
+   * Returns the member's metadata updated from a heartbeat. Fields that the request omits keep
+   * their values.
+   */
   private static MemberMetadata merged(
       MemberMetadata before,
       ConsumerGroupHeartbeatRequestData request,
@@ -177,10 +180,10 @@ public final class ConsumerHeartbeats {
   // --- upgrading
 
   /**
-   * A classic group becomes a consumer group when the first member of the consumer protocol joins.
-   * The other members keep their partitions, and go on in the classic protocol.
-   *
-   * @return empty if the group must stay as it is
+   * Converts a classic group to a consumer group when the first member of the consumer protocol
+   * joins. The existing members keep their partitions and continue with the classic protocol.
+   * @return empty if the migration policy, the group's size or its members' protocols forbid the
+   * upgrade
    */
   private Optional<ConsumerGroup> upgraded(
       GroupStep step, ClassicGroup classic, ClusterImage image) {

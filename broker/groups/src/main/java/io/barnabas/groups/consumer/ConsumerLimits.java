@@ -39,11 +39,11 @@ public record ConsumerLimits(
    * members remain.
    */
   public enum Migration {
-    /** Both. */
+    /** Groups are both upgraded to the consumer protocol and downgraded to the classic protocol. */
     BIDIRECTIONAL(true, true),
-    /** To the consumer protocol only. */
+    /** Classic groups are upgraded to the consumer protocol, but no group is downgraded. */
     UPGRADE(true, false),
-    /** To the classic protocol only. */
+    /** Consumer groups are downgraded to the classic protocol, but no group is upgraded. */
     DOWNGRADE(false, true),
     /** No group changes its protocol. */
     DISABLED(false, false);

@@ -14,7 +14,7 @@ public record ConsumerMember(
     CurrentAssignment<PartitionId> current,
     OwnedPartitions ownedPartitions)
     implements EpochMember<ConsumerMember, PartitionId> {
-  /** A member that has not reported to this leader yet. */
+  /** Creates a member that has not yet reported its owned partitions to this coordinator. */
   ConsumerMember(String id, MemberMetadata metadata, CurrentAssignment<PartitionId> current) {
     this(id, metadata, current, OwnedPartitions.NONE);
   }

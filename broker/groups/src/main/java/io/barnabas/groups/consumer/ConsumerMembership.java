@@ -21,8 +21,9 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members and epochs of consumer groups. A change of the members or of their topics begins an
- * epoch. The targets are computed anew, not more often than the settings say.
+ * Manages the members, group epochs and target assignments of consumer groups. A change of the
+ * members or of their topics begins a new group epoch. Target assignments are then recomputed, at
+ * most once per assignment interval.
  */
 public final class ConsumerMembership
     extends Membership<ConsumerGroup, ConsumerMember, PartitionId> {
@@ -40,19 +41,18 @@ public final class ConsumerMembership
   }
 
   /**
-   * The result of a search for a member.
-   *
-   * @param group with the changes that the search had to make
-   * @param member a member of the group, or a newcomer
+   * The result of looking up the member that sent a heartbeat.
+   * @param group the group, changed if a static member was replaced
+   * @param member an existing member, or a new one that is not in the group yet
    */
   record Found(ConsumerGroup group, ConsumerMember member) {}
 
   /**
-   * The cluster as one heartbeat sees it.
-   *
-   * @param matches the topics that a regular expression matches in the image, if they were searched
-   *     before
-   * @param isVisible whether a member may get a topic by its regular expression
+   * The cluster metadata with which one heartbeat is processed.
+   * @param matches the topics that the member's regular expression matches in the image, if they
+   * were searched in advance
+   * @param isVisible tests whether the ACLs let the member subscribe to a topic by regular
+   * expression
    */
   record Seen(ClusterImage image, Optional<RegexMatches> matches, Predicate<String> isVisible) {}
 
@@ -65,9 +65,10 @@ public final class ConsumerMembership
   }
 
   /**
-   * The member that sends a heartbeat.
-   *
-   * @throws org.apache.kafka.common.errors.ApiException if it is none
+   * Looks up the member that sent a heartbeat and checks its epoch, or creates a member if the
+   * heartbeat is a join.
+   * @throws org.apache.kafka.common.errors.ApiException if the member is unknown or fenced, or its
+   * instance ID is in use
    */
   Found find(
       GroupStep step,
@@ -114,7 +115,9 @@ public final class ConsumerMembership
     return new Found(replaced, replaced.member(memberId).orElseThrow());
   }
 
-  /** A static member leaves for a while, and keeps its partitions until its session ends. */
+  /**
+   * Marks a static member as temporarily gone. It keeps its partitions until its session expires.
+   */
   void away(GroupStep step, ConsumerGroup group, ConsumerMember member) {
     move(step, group, member.with(member.current().stopped(EpochMember.AWAY, member.epoch())));
   }
@@ -136,9 +139,9 @@ public final class ConsumerMembership
   // --- epochs and targets
 
   /**
-   * Stores a member's metadata. Begins an epoch if the subscription or the topics changed.
-   *
-   * @param clientReason that a classic member gave for its join
+   * Stores a member's metadata, and begins a new group epoch if the member is new, or its
+   * subscription or the subscribed topics have changed.
+   * @param clientReason the reason in a classic member's JoinGroup request, or null
    */
   ConsumerGroup update(
       GroupStep step,
@@ -193,7 +196,10 @@ public final class ConsumerMembership
     return true;
   }
 
-  /** Computes the members' targets, if they are outdated and the assignment interval has passed. */
+  /**
+   * Recomputes the group's target assignment if it is outdated and the assignment interval has
+   * passed.
+   */
   ConsumerGroup retarget(
       GroupStep step, ConsumerGroup group, ConsumerSettings settings, ClusterImage image) {
     boolean waits = leftMs(step, group.core().assignedMs(), settings.assignmentIntervalMs()) > 0;
@@ -203,9 +209,9 @@ public final class ConsumerMembership
   }
 
   /**
-   * Has a member go towards its target as far as it can.
-   *
-   * @param ownedPartitions the partitions that the member is known to own
+   * Advances a member's current assignment as far as possible towards its target assignment, and
+   * returns the updated member.
+   * @param ownedPartitions the partitions that the member has reported as owned
    */
   ConsumerMember reconcile(
       GroupStep step,

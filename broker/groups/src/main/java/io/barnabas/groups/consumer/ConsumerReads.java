@@ -21,7 +21,10 @@ public final class ConsumerReads {
 
   private ConsumerReads() {}
 
-  /** A group of the consumer protocol with its members; empty if there is none. */
+  /**
+   * Builds the ConsumerGroupDescribe entry of a group. The result is empty if there is no consumer
+   * group with this ID.
+   */
   public static Optional<DescribedGroup> describe(
       GroupsState state, String id, ClusterImage image, ConsumerLimits limits) {
     return state.group(id, ConsumerGroup.class).map(group -> describe(group, image, limits));
@@ -58,7 +61,10 @@ public final class ConsumerReads {
         .setMemberType(member.isClassic() ? CLASSIC_MEMBER : CONSUMER_MEMBER);
   }
 
-  /** Partitions of topics that are gone have no name, and are left out. */
+  /**
+   * Converts partitions to the assignment of a ConsumerGroupDescribe response, leaving out deleted
+   * topics.
+   */
   private static Assignment assignment(Collection<PartitionId> share, ClusterImage image) {
     Map<Uuid, List<Integer>> byTopic = PartitionId.byTopic(share);
     List<TopicPartitions> topics = new ArrayList<>();

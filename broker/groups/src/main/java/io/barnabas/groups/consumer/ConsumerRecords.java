@@ -115,7 +115,7 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
     return readPartitions(in, otherwise);
   }
 
-  /** The record of the topics that a regular expression matches. */
+  /** Builds the record that stores which topics a group's regular expression matches. */
   static CoordinatorRecord regex(String group, String regex, ResolvedRegex it) {
     return record(
         key(KEYS.own(), group, regex),

@@ -5,16 +5,17 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The settings in effect for one group: its own within the broker's bounds, or else the broker's.
- * The broker's also hold if changed bounds would expel members between two heartbeats.
- *
- * @param sessionTimeoutMs how long a member may be silent
- * @param heartbeatIntervalMs how often it is to report
- * @param assignmentIntervalMs how long one assignment is kept at least
+ * The settings in effect for one consumer group: its own, clamped to the broker's bounds, or else
+ * the broker's. The broker's timeouts also apply if clamping leaves the session timeout no longer
+ * than the heartbeat interval.
+ * @param sessionTimeoutMs how long a member may go without a heartbeat
+ * @param heartbeatIntervalMs how often a member should send a heartbeat
+ * @param assignmentIntervalMs the minimum time between two target assignments
  */
 record ConsumerSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
   /**
-   * The broker allows no more; a setting from before a bound was changed is taken for the bound.
+   * The upper bound of a consumer group's assignment interval. A larger stored value is clamped to
+   * it.
    */
   private static final int MAX_ASSIGNMENT_INTERVAL_MS = 15_000;
 
@@ -45,7 +46,10 @@ record ConsumerSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assig
         Math.clamp(number(own, ASSIGNMENT_INTERVAL, assignmentMs), 0, MAX_ASSIGNMENT_INTERVAL_MS));
   }
 
-  /** Settings were checked when they were made. */
+  /**
+   * Returns the integer value of a setting, or the default if it is not set. Values were validated
+   * when they were stored.
+   */
   private static int number(Map<String, String> own, String name, int otherwise) {
     String value = own.get(name);
     return value == null ? otherwise : Integer.parseInt(value.trim());

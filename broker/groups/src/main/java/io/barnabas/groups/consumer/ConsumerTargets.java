@@ -26,7 +26,10 @@ final class ConsumerTargets {
     this.limits = limits;
   }
 
-  /** The assignor that most members ask for; the first of the settings if none does. */
+  /**
+   * Returns the server-side assignor that most members request, or the first configured assignor if
+   * none is requested.
+   */
   Assignor assignor(ConsumerGroup group) {
     Map<String, Integer> votes = new HashMap<>();
     group
@@ -47,7 +50,7 @@ final class ConsumerTargets {
         .orElseThrow(() -> new IllegalStateException("no such assignor: " + chosen));
   }
 
-  /** The target of each member. */
+  /** Computes the target partitions of each member, by member ID. */
   Map<String, NavigableSet<PartitionId>> compute(ConsumerGroup group, ClusterImage image) {
     SortedMap<String, AssignorInput.Member> members = new TreeMap<>();
     SortedMap<Uuid, Integer> partitions = new TreeMap<>();
@@ -70,8 +73,8 @@ final class ConsumerTargets {
   }
 
   /**
-   * A hash of everything about these topics that may change the targets: their ids, their
-   * partitions and the racks of these. 0 if none of the topics exists.
+   * Returns a hash of the topic metadata that can affect an assignment: the topics' IDs, their
+   * partitions, and the racks of their replicas. Returns 0 if none of the topics exists.
    */
   static long hash(Collection<String> names, ClusterImage image) {
     FieldWriter seen = new FieldWriter();

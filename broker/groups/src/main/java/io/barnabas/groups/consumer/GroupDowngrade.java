@@ -15,8 +15,8 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * A consumer group becomes a classic group when its last member of the consumer protocol has gone.
- * The classic members join anew.
+ * Converts a consumer group to a classic group when its last member of the consumer protocol has
+ * left. The classic members then rejoin.
  */
 public final class GroupDowngrade {
   private final GroupLimits limits;
@@ -30,9 +30,9 @@ public final class GroupDowngrade {
   }
 
   /**
-   * Whether a group has only classic members and may change its protocol. It may not before it has
-   * seen an image since the load, because classic assignments need the topics' names. It sees an
-   * image as soon as a member joins.
+   * Returns whether a consumer group should be converted to a classic group now: all its members
+   * are classic, and the policy allows it. After a load this waits until a join has given the group
+   * a metadata image, because classic assignments need topic names.
    */
   public boolean isDue(ConsumerGroup group) {
     return consumers.migration().isDown()
@@ -42,7 +42,7 @@ public final class GroupDowngrade {
         && group.members().values().stream().allMatch(ConsumerMember::isClassic);
   }
 
-  /** Turns the group into a classic group that is about to rebalance. */
+  /** Converts the consumer group to a classic group, and starts a rebalance. */
   public void carryOut(GroupStep step, ConsumerGroup group) {
     ClassicGroup classic = classic(step, group);
     step.forget(group.id());

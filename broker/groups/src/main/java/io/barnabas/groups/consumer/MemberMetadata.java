@@ -8,15 +8,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The metadata that a member of a consumer group sends.
- *
- * @param instanceId the id of a static member
- * @param clientHost as Kafka shows it: {@code /10.0.0.1}
- * @param topics that it names
- * @param regex for the names of further topics
- * @param rebalanceTimeoutMs how long it may take to give partitions up
- * @param assignor that it prefers
- * @param classic if it speaks the classic protocol
+ * The metadata that a member of a consumer group sends about itself.
+ * @param instanceId the group instance ID, if the member is static
+ * @param clientHost the client's address as Kafka shows it: {@code /10.0.0.1}
+ * @param topics the topics that the member subscribes to by name
+ * @param regex the regular expression by which it subscribes to further topics
+ * @param rebalanceTimeoutMs how long it may take to revoke partitions
+ * @param assignor the server-side assignor that it prefers
+ * @param classic present if the member uses the classic protocol
  */
 record MemberMetadata(
     Optional<String> instanceId,
@@ -52,7 +51,7 @@ record MemberMetadata(
     topics = Collections.unmodifiableSortedSet(new TreeSet<>(topics));
   }
 
-  /** Whether the other metadata reads the same topics, and has them shared out in the same way. */
+  /** Returns whether the other metadata has the same topics, regular expression and assignor. */
   boolean subscribesLike(MemberMetadata other) {
     return topics.equals(other.topics)
         && regex.equals(other.regex)

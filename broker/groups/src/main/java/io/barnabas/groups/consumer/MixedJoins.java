@@ -18,8 +18,9 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides requests to join a consumer group in the classic protocol. No member waits for another.
- * Each gets its epoch as the generation, no leader, and the share that the coordinator assigned.
+ * Handles JoinGroup requests of classic members to a consumer group. The response is immediate: it
+ * has the member epoch as the generation and names no leader, because the coordinator computes the
+ * assignment.
  */
 public final class MixedJoins {
   private final GroupLimits limits;
@@ -94,8 +95,8 @@ public final class MixedJoins {
   }
 
   /**
-   * Classic members need a common protocol, so that the group can go on without its members of the
-   * consumer protocol.
+   * Returns whether the joining member has a protocol in common with all other classic members.
+   * They need one in case the group is downgraded to a classic group.
    */
   private static boolean haveCommonOnes(
       ConsumerGroup group, String memberId, List<Protocol> protocols) {
@@ -124,7 +125,8 @@ public final class MixedJoins {
     List<Protocol> protocols = protocols(request);
     ClassicSubscription subscription = ClassicSubscription.of(protocols).orElseThrow();
     ConsumerMember says = was.with(metadata(request, command.client(), protocols, subscription));
-    // A classic member matches topics itself, so its ACLs do not limit the other members.
+    // A classic member resolves patterns itself, so its ACLs must not filter the topics of other
+    // members' regular expressions.
     ConsumerMembership.Seen seen =
         new ConsumerMembership.Seen(image, Optional.empty(), topic -> true);
     ConsumerGroup group = members.update(step, before, was, says, seen, request.reason());

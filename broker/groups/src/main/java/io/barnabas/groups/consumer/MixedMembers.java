@@ -27,7 +27,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the requests of classic members of consumer groups, after they have joined. */
+/** Handles SyncGroup, Heartbeat and LeaveGroup requests of classic members of a consumer group. */
 public final class MixedMembers {
   private final ConsumerMembership members;
 
@@ -56,8 +56,8 @@ public final class MixedMembers {
     if (differs(request.protocolType(), ConsumerGroup.TYPE)
         || differs(request.protocolName(), protocol)) {
       refusal = Errors.INCONSISTENT_GROUP_PROTOCOL;
-      // A member that waits for the next assignment is not told to join: its old assignment holds,
-      // and it would join again and again.
+      // A member is not told to rejoin while the next target assignment is pending: its old
+      // assignment is still valid, and it would rejoin in a loop.
     } else if (group.assignmentEpoch() > member.epoch()
         && member.current().state() != State.UNREVOKED) {
       // A member that must give up partitions is told that first, and then joins again by itself.
@@ -132,7 +132,10 @@ public final class MixedMembers {
 
   // --- leaving
 
-  /** Members of either protocol: an administrator removes them with the same request. */
+  /**
+   * Handles LeaveGroup for a consumer group. It removes members of either protocol, because
+   * administrators use this request for both.
+   */
   public void leave(
       GroupStep step, LeaveGroupRequestData request, ConsumerGroup group, long waiter) {
     List<MemberResponse> responses = new ArrayList<>();

@@ -5,46 +5,51 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The partitions that a member of a consumer group is known to own. Lasts as long as the
- * leadership.
- *
- * <p>A response may be lost, or the member may be busy with an older one, and may still take the
- * partitions that this one gave it. So the member has given partitions up only in these cases:
- *
+ * Tracks which partitions a member of a consumer group has reported as owned. It is kept only in
+ * memory, and lost when the coordinator changes.
+ * <p>A response may be lost or processed late, so a member may still take partitions that an
+ * earlier response gave it. Partitions therefore count as revoked only if one of these holds:
  * <ul>
- *   <li>It has heard that it must give them up, which shows in how it reports, and has reported
- *       since then without them.
- *   <li>It has reported in a way after which it takes nothing from earlier responses.
- *   <li>It lacks partitions that it reported before. Only a response that it has heard can have
- *       taken them away.
+ * <li>The member has received the revocation, which a heartbeat with omitted fields shows, and has
+ * since reported without them.
+ * <li>It has reported by joining, after which it ignores earlier responses.
+ * <li>It no longer reports partitions that it reported before, which only a received revocation
+ * explains.
  * </ul>
- *
- * <p>One gap is left, as in Apache Kafka: a full report leaves out partitions that the member is
+ * <p>One gap remains, as in Apache Kafka: a full heartbeat omits partitions that the member is
  * still taking over.
- *
- * @param owned the partitions in the last report since the member was told to give some up; empty
- *     if there was no report since
- * @param had the partitions in the last report before that
- * @param hasHeard whether the member has heard which partitions it must give up
- * @param isFinal whether the member takes nothing from earlier responses
+ * @param owned the partitions in the last report since the latest change of the assignment; empty
+ * if there was no such report
+ * @param had the partitions in the last report before that change
+ * @param hasHeard whether the member has received its latest assignment
+ * @param isFinal whether the member ignores all earlier responses
  */
 public record OwnedPartitions(
     Optional<Set<PartitionId>> owned, Set<PartitionId> had, boolean hasHeard, boolean isFinal) {
-  /** There was no report yet. */
+  /** The state of a member that has not reported its owned partitions yet. */
   public static final OwnedPartitions NONE =
       new OwnedPartitions(Optional.empty(), Set.of(), false, false);
 
-  /** The member owns only these partitions, and takes nothing from earlier responses. */
+  /**
+   * Returns the state of a member that has just joined: it owns exactly these partitions, and
+   * ignores earlier responses.
+   */
   static OwnedPartitions only(Set<PartitionId> owned) {
     return new OwnedPartitions(Optional.of(owned), Set.of(), true, true);
   }
 
-  /** The state after a report. A member leaves out fields if it has heard the last response. */
+  /**
+   * Returns the state after a heartbeat, which may report owned partitions. A heartbeat that omits
+   * fields shows that the member has received the last response.
+   */
   OwnedPartitions then(Optional<Set<PartitionId>> says, boolean saysAll) {
     return new OwnedPartitions(says.or(this::owned), had, hasHeard || !saysAll, false);
   }
 
-  /** After the member was told to give up more, which earlier reports do not reflect. */
+  /**
+   * Returns the state after the member's assignment has changed. Earlier reports do not reflect the
+   * change, and the member may not have received it yet.
+   */
   OwnedPartitions unheard() {
     return new OwnedPartitions(Optional.empty(), owned.orElse(had), false, false);
   }
@@ -53,21 +58,24 @@ public record OwnedPartitions(
     return owned.isPresent() && partitions.stream().noneMatch(owned.get()::contains);
   }
 
-  /** Whether the member has given up the partitions that it was told to give up. */
+  /** Returns whether the member is known to have revoked all these partitions. */
   boolean hasGivenUp(Set<PartitionId> partitions) {
     return (hasHeard || had.containsAll(partitions)) && lacks(partitions);
   }
 
   /**
-   * Whether the member reports without a partition that it was given, and may not have heard of
-   * that partition. If it were told to give the partition up, its assignment would equal its
-   * report, and it would never report again.
+   * Returns whether the member does not report an assigned partition, and may have missed the
+   * response that assigned it. If that partition were revoked now, the member's assignment would
+   * equal its last report, and it would never report again.
    */
   boolean mayNotKnowOf(PartitionId partition) {
     return !hasHeard && lacks(Set.of(partition));
   }
 
-  /** Whether the member owns none of these, and takes none because of earlier responses. */
+  /**
+   * Returns whether the member owns none of these partitions, and cannot still take any from an
+   * earlier response.
+   */
   boolean neverHas(Set<PartitionId> partitions) {
     return isFinal && lacks(partitions);
   }

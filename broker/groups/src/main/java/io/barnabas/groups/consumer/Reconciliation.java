@@ -9,18 +9,18 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.errors.FencedMemberEpochException;
 
 /**
- * The next step of a member of a consumer group towards its target.
- *
- * @param group with the member as it is
- * @param subscribed whether the member reads the topic of a partition of its target
+ * Computes the next step of a consumer group member from its current assignment towards its target
+ * assignment.
+ * @param group the group, with the member in its current state
+ * @param subscribed tests whether the member subscribes to a partition's topic
  */
 record Reconciliation(
     ConsumerGroup group, ConsumerMember member, Predicate<PartitionId> subscribed) {
 
   /**
-   * The member's assignment after this heartbeat; the same if it has not moved.
-   *
-   * @throws FencedMemberEpochException if the member has to begin anew
+   * Returns the member's current assignment after this heartbeat, which may be unchanged.
+   * @throws FencedMemberEpochException if the member's stored state is unknown to this release, so
+   * that it must rejoin
    */
   CurrentAssignment<PartitionId> next() {
     CurrentAssignment<PartitionId> now = member.current();
@@ -44,7 +44,10 @@ record Reconciliation(
     return member.current().assigned().keySet().stream().allMatch(subscribed);
   }
 
-  /** A member that may have missed a partition hears of it again before it must give it up. */
+  /**
+   * Returns whether a partition must be sent to the member again before it is revoked, because the
+   * member may have missed its assignment.
+   */
   private boolean isToldOnceMore(PartitionId partition) {
     return subscribed.test(partition) && member.ownedPartitions().mayNotKnowOf(partition);
   }

@@ -18,18 +18,17 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the topics that members' new regular expressions match. One platform thread does that, and
- * lives as long as there is work: a match over many names never yields, and connections must not
- * wait for it. Requests for the same expression over the same topics get the same future.
- * Thread-safe.
+ * Matches members' new regular expressions against all topic names. A platform thread does so while
+ * there is work, because a long match never yields and would stall the connections' virtual
+ * threads. Requests for the same expression and the same topics share one future. Thread-safe.
  */
 public final class RegexSearch {
   /** The limit for searches that have not begun. */
   static final int MAX_WAITING = 64;
 
   /**
-   * How many results are kept. Until a group's first member is replicated, its other members ask
-   * for the same search.
+   * How many finished searches are cached. Until a group's first member is replicated, its other
+   * members request the same search.
    */
   private static final int MAX_KEPT = 8;
 
@@ -39,7 +38,10 @@ public final class RegexSearch {
   private record Search(
       String regex, ClusterImage image, CompletableFuture<Optional<RegexMatches>> found) {
 
-    /** Topics that are the same object have the same names; images differ in much else. */
+    /**
+     * Returns whether this search is for the given expression and the same topic names. The topic
+     * maps are compared by identity, which survives unrelated metadata changes.
+     */
     @SuppressWarnings("ReferenceEquality")
     boolean isFor(String wanted, ClusterImage over) {
       return regex.equals(wanted) && image.topicIds() == over.topicIds();
@@ -50,18 +52,20 @@ public final class RegexSearch {
   private final List<String> assignors;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // Guarded by lock.
   private final Deque<Search> waiting = new ArrayDeque<>();
 
-  /** The running search is the last element, until it has its result. */
+  /**
+   * The most recently started searches, oldest first, cached for reuse. The last may still be
+   * running.
+   */
   private final Deque<Search> kept = new ArrayDeque<>();
 
   private boolean isRunning;
 
   /**
-   * Has searched for nothing yet.
-   *
-   * @param assignors that requests may ask for
+   * Creates an idle search queue.
+   * @param assignors the names of the assignors that a valid heartbeat may request
    */
   public RegexSearch(World world, List<String> assignors) {
     this.world = world;
@@ -69,13 +73,11 @@ public final class RegexSearch {
   }
 
   /**
-   * Finds the topics that a member's regular expression matches. Never waits.
-   *
-   * @param version of the request
-   * @return an empty result at once if the member has no expression, its group knows the
-   *     expression, or the request is refused anyway. If too many searches wait, the result is
-   *     empty for an expression that is in the log, and fails with COORDINATOR_LOAD_IN_PROGRESS for
-   *     any other
+   * Starts to find the topics that a heartbeat's regular expression matches, without blocking.
+   * @param version the version of the request
+   * @return an empty result at once if the member has no expression, the group has already resolved
+   * it, or the request is invalid. If too many searches are queued, the result is empty for an
+   * expression with stored matches, and otherwise fails with COORDINATOR_LOAD_IN_PROGRESS
    */
   public CompletableFuture<Optional<RegexMatches>> matches(
       ConsumerGroupHeartbeatRequestData request,
@@ -87,7 +89,10 @@ public final class RegexSearch {
         .orElse(NOTHING);
   }
 
-  /** The regular expression that is to be searched for before a request is decided. */
+  /**
+   * Returns the member's regular expression if it must be matched against all topic names before
+   * the heartbeat is processed.
+   */
   static Optional<String> unknown(
       ConsumerGroupHeartbeatRequestData request,
       int version,
@@ -96,8 +101,8 @@ public final class RegexSearch {
       ClusterImage image) {
     Optional<ConsumerGroup> group = state.group(request.groupId(), ConsumerGroup.class);
     Optional<ConsumerMember> member = group.flatMap(each -> each.member(request.memberId()));
-    // A member need not repeat its expression. Only the previous leader may have compared it with
-    // the topics.
+    // A heartbeat may omit an unchanged expression, which perhaps only the previous coordinator
+    // has matched against the topics.
     Optional<String> regex =
         request.subscribedTopicRegex() == null
             ? member.flatMap(each -> each.metadata().regex())

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topics that the regular expressions of a consumer group's members match. An expression that
- * is new to this leader is compared with all names, and later only with new names. An expression
- * from the log keeps its stored matches until a heartbeat of one of its members brings a search.
- * Matches are written when they change, and when they have not been written for a while.
+ * Maintains the topics that the regular expressions of a consumer group's members match. An
+ * expression that is new to this coordinator is matched against all topic names, and later only
+ * against new names. An expression loaded from the log keeps its stored matches until a member's
+ * heartbeat triggers a search. Matches are stored when they change, or after the refresh interval.
  */
 final class RegexTopics {
   private static final Logger LOG = LoggerFactory.getLogger(RegexTopics.class);
@@ -30,7 +30,7 @@ final class RegexTopics {
     this.limits = limits;
   }
 
-  /** Forgets the expressions that no member has any more. */
+  /** Deletes the group's regular expressions that no member subscribes with any more. */
   static ConsumerGroup forgetUnused(GroupStep step, ConsumerGroup before) {
     ConsumerGroup group = before;
     for (String regex : new TreeSet<>(before.regexes().keySet())) {
@@ -42,7 +42,10 @@ final class RegexTopics {
     return group;
   }
 
-  /** Stores the present matches, and forgets the expressions that no member has any more. */
+  /**
+   * Updates and stores the topics that each of the group's regular expressions matches, and deletes
+   * unused expressions.
+   */
   ConsumerGroup resolve(GroupStep step, ConsumerGroup before, ConsumerMembership.Seen seen) {
     ClusterImage image = seen.image();
     ConsumerGroup group = forgetUnused(step, before);
@@ -66,7 +69,10 @@ final class RegexTopics {
     return group;
   }
 
-  /** The expressions that will have been compared with all names once they are resolved. */
+  /**
+   * Returns the group's regular expressions that will have been matched against all topic names
+   * once this heartbeat is processed.
+   */
   static Set<String> compared(ConsumerGroup before, ConsumerMembership.Seen seen) {
     Set<String> compared = new TreeSet<>();
     for (ConsumerMember member : before.members().values()) {
@@ -100,8 +106,11 @@ final class RegexTopics {
         .orElseGet(() -> left(group, regex, seen.image()));
   }
 
-  /** Compares only the names that are new since the expression was last compared. */
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  /**
+   * Returns the expression's stored matches without deleted topics, plus the matches among the
+   * topics created since the earlier image.
+   */
+  @SuppressWarnings("ReferenceEquality") // An unchanged part of the image is the same object.
   private static Set<String> matching(
       ConsumerGroup group, String regex, ClusterImage before, ConsumerMembership.Seen seen) {
     ClusterImage now = seen.image();
@@ -126,7 +135,10 @@ final class RegexTopics {
     return topics;
   }
 
-  /** Empty if the expression is invalid. */
+  /**
+   * Returns the names that pass the filter and match the regular expression. The result is empty if
+   * the expression is invalid.
+   */
   private static Optional<Set<String>> matching(
       ConsumerGroup group, String regex, Set<String> names, Predicate<String> isLookedAt) {
     Pattern pattern;

@@ -17,15 +17,14 @@ final class SeenImage {
   }
 
   /**
-   * Notes an image.
-   *
-   * @param regexes the regular expressions that all topic names in the image were compared with
+   * Records the metadata image with which a group's topics were resolved.
+   * @param regexes the regular expressions that were matched against all topic names in the image
    */
   static SeenImage at(ClusterImage image, Set<String> regexes) {
     return new SeenImage(image, regexes);
   }
 
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  @SuppressWarnings("ReferenceEquality") // An unchanged part of the image is the same object.
   boolean isComparedWith(String regex, ClusterImage now) {
     return regexes.contains(regex) && image.security().acls() == now.security().acls();
   }
@@ -34,8 +33,10 @@ final class SeenImage {
     return image;
   }
 
-  /** Whether neither topics nor brokers have changed since. */
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  /**
+   * Returns whether the given metadata image has the same topics and brokers as the recorded one.
+   */
+  @SuppressWarnings("ReferenceEquality") // An unchanged part of the image is the same object.
   boolean isStill(ClusterImage now) {
     return image.topics() == now.topics() && image.brokers() == now.brokers();
   }

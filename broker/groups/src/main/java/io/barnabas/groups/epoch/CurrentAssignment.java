@@ -11,13 +11,12 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * A member's progress towards its target.
- *
- * @param <W> the unit of work
- * @param epoch the epoch that the member must name in its next heartbeat
- * @param previousEpoch the epoch that it names if it missed the last response
- * @param assigned the work that it may do, with the epochs in which it got it
- * @param revoking the work that it must give up first. No other member gets it until then
+ * The partitions or tasks that a group member holds now, on its way to its target assignment.
+ * @param <W> the unit of work, such as a partition or a task
+ * @param epoch the member epoch, which the member must send in its next heartbeat
+ * @param previousEpoch the epoch that the member sends if it missed the last response
+ * @param assigned the assigned work, each unit with the epoch in which it was assigned
+ * @param revoking the work that the member must revoke before another member can get it
  */
 public record CurrentAssignment<W>(
     int epoch,
@@ -26,13 +25,18 @@ public record CurrentAssignment<W>(
     SortedMap<W, Integer> assigned,
     SortedMap<W, Integer> revoking) {
   public enum State {
-    /** The member has its whole target. */
+    /** The member holds its whole target assignment. */
     STABLE,
-    /** The member has to give up work, and stays in its old epoch until it has. */
+    /**
+     * The member must revoke partitions or tasks, and stays in its old epoch until it has done so.
+     */
     UNREVOKED,
-    /** The member is in the new epoch, and waits for work that other members have to give up. */
+    /**
+     * The member is in the new epoch, and waits for partitions or tasks that other members must
+     * revoke first.
+     */
     UNRELEASED,
-    /** A state of a later release. It is never written. */
+    /** A stored member state that this release does not recognize. It is never written. */
     UNKNOWN
   }
 
@@ -41,22 +45,31 @@ public record CurrentAssignment<W>(
     revoking = Collections.unmodifiableSortedMap(new TreeMap<>(revoking));
   }
 
-  /** The assignment of a newcomer. */
+  /** Returns the empty assignment of a new member. */
   public static <W> CurrentAssignment<W> none() {
     return new CurrentAssignment<>(0, 0, State.STABLE, new TreeMap<W, Integer>(), new TreeMap<>());
   }
 
-  /** The assignment of a member that has stopped all its work, and gets it again. */
+  /**
+   * Returns the assignment of a member that has stopped working, such as a static member that
+   * restarts. It keeps its assigned work under the given epochs, and has nothing left to revoke.
+   */
   public CurrentAssignment<W> stopped(int inEpoch, int previous) {
     return new CurrentAssignment<>(inEpoch, previous, State.STABLE, assigned, new TreeMap<>());
   }
 
-  /** Whether the member has this work, or still has to give it up. */
+  /**
+   * Returns whether the partition or task is assigned to the member or is still being revoked from
+   * it.
+   */
   public boolean holds(W work) {
     return assigned.containsKey(work) || revoking.containsKey(work);
   }
 
-  /** The epoch since which the member holds this work. */
+  /**
+   * Returns the epoch in which the partition or task was assigned to the member, or empty if the
+   * member does not hold it.
+   */
   public Optional<Integer> since(W work) {
     return Optional.ofNullable(assigned.getOrDefault(work, revoking.get(work)));
   }
@@ -65,17 +78,17 @@ public record CurrentAssignment<W>(
     return state == State.UNREVOKED;
   }
 
-  /** Whether the member has its whole target of this epoch. */
+  /** Returns whether the member holds its whole target assignment of the given assignment epoch. */
   public boolean isReconciledTo(int assignmentEpoch) {
     return state == State.STABLE && epoch == assignmentEpoch;
   }
 
   /**
-   * The next step towards a target.
-   *
-   * @param hasStopped whether the member is known to do none of this work
-   * @param removeHeld removes the work that other members must give up first
-   * @param epochOf the epoch to note for work that the member gets
+   * Returns the assignment after one step towards the target. The member first revokes work outside
+   * the target, and then moves to the target epoch and gets the work that no other member holds.
+   * @param hasStopped tests whether the member is known to do none of the given work
+   * @param removeHeld removes from a set the work that other members still hold
+   * @param epochOf gives the assignment epoch to record for newly assigned work
    */
   public CurrentAssignment<W> towards(
       Set<W> target,

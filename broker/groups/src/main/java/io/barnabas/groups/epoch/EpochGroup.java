@@ -17,30 +17,29 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * A group whose work the coordinator assigns (KIP-848). Each change of its members or of their work
- * begins an epoch. In each epoch every member gets a target: the work that it is to have. A member
- * reaches its target by its own heartbeats, and first gives up the work that is no longer its own.
- *
+ * A group whose partitions or tasks the coordinator assigns (KIP-848). Each change of the members
+ * or their subscriptions begins a new group epoch, for which every member gets a target assignment.
+ * A member converges on its target through its own heartbeats, and first revokes what is no longer
+ * in it.
  * @param <G> the group's own type
- * @param <M> its members
- * @param <W> the unit of work, such as a partition. It has a natural order
+ * @param <M> the type of its members
+ * @param <W> the unit of work, such as a partition, which must have a natural order
  */
 public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember<M, W>, W>
     extends Group {
   /** The first version of OffsetCommit that knows of member epochs. */
   int FIRST_COMMIT_WITH_EPOCHS = 9;
 
-  /** The state in which every member has its target. */
+  /** The name of the group state in which every member holds its target assignment. */
   String STABLE = "Stable";
 
   /**
-   * The state that all such groups have.
-   *
-   * @param epoch grows with each change
-   * @param assignmentEpoch the epoch that the targets are made for
-   * @param assignedMs when, by the wall clock
-   * @param members by id
-   * @param targets by the members' ids
+   * The state that consumer, streams and share groups have in common.
+   * @param epoch the group epoch, which rises with each change of members or subscriptions
+   * @param assignmentEpoch the group epoch for which the target assignments were computed
+   * @param assignedMs the wall-clock time at which the target assignments were computed
+   * @param members the members by member ID
+   * @param targets the target assignments by member ID
    */
   record Core<M, W>(
       int epoch,
@@ -66,8 +65,8 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
   G with(Core<M, W> changed);
 
   /**
-   * The error of a commit for each partition, or NONE.
-   *
+   * Returns a function that gives, for each partition of a member's offset commit, the error or
+   * NONE if the member may commit it.
    * @param stale the error for a partition that may belong to another member by now
    */
   Function<TopicIdPartition, Errors> checkOwner(
@@ -100,7 +99,9 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
     return core().targets().getOrDefault(memberId, Collections.emptyNavigableSet());
   }
 
-  /** Whether the targets are older than the epoch. */
+  /**
+   * Returns whether the target assignment is older than the group epoch, and must be recomputed.
+   */
   default boolean needsTargets() {
     return epoch() > assignmentEpoch();
   }

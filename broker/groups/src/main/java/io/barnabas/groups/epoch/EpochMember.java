@@ -13,15 +13,15 @@ public interface EpochMember<M, W> {
   int JOINS = 0;
   int LEAVES = -1;
 
-  /** The epoch of a static member that has left for a while. */
+  /** The member epoch of a static member that has left temporarily, and keeps its assignment. */
   int AWAY = -2;
 
   String id();
 
-  /** The member as its group's history names it. */
+  /** Returns the member's identity as it appears in the group's history. */
   MemberName name();
 
-  /** The id of a static member. */
+  /** Returns the group instance ID if the member is static. */
   Optional<String> instanceId();
 
   int rebalanceTimeoutMs();
@@ -30,7 +30,10 @@ public interface EpochMember<M, W> {
 
   M with(CurrentAssignment<W> next);
 
-  /** A member with another id and the same metadata. */
+  /**
+   * Returns a copy of this member with the given member ID and assignment, to replace a static
+   * member that has rejoined.
+   */
   M successor(String id, CurrentAssignment<W> current);
 
   default int epoch() {

@@ -37,17 +37,20 @@ import org.apache.kafka.common.Uuid;
 public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends EpochMember<M, W>, W> {
   protected static final short VERSION = 0;
 
-  /** The only tagged field that is used, in the records that have any. */
+  /** The number of the only tagged field that these group records use. */
   protected static final int TAG = 0;
 
-  /** The states of a member, in the order of Kafka's numbers. */
+  /**
+   * The states of a member's assignment, in the order of the numbers that Kafka's records store for
+   * them.
+   */
   private static final List<State> STATES =
       List.of(State.STABLE, State.UNREVOKED, State.UNRELEASED);
 
   /**
-   * Kafka's numbers for the keys of one type of group.
-   *
-   * @param own of the record that only this type has
+   * The key types by which Kafka identifies the records of one type of group in {@code
+   * __consumer_offsets}.
+   * @param own the key type of the additional record that only this type of group has
    */
   public record KeyTypes(int epoch, int member, int targetEpoch, int target, int current, int own) {
     boolean has(int type) {
@@ -64,9 +67,9 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
   private final int stableNumber;
 
   /**
-   * For one type of group.
-   *
-   * @param stableNumber Kafka's number for a stable member. The other states follow it
+   * Creates the record format of one type of group.
+   * @param stableNumber the number that Kafka stores for a stable member; the other states have the
+   * following numbers
    */
   protected EpochRecords(Class<G> groupType, KeyTypes keys, int stableNumber) {
     this.groupType = groupType;
@@ -74,12 +77,12 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
     this.stableNumber = stableNumber;
   }
 
-  /** A group that has never had members. */
+  /** Creates a group with the given ID that has never had members. */
   protected abstract G empty(String id);
 
   protected abstract M newcomer(String id);
 
-  /** Writes the fields after the group's epoch. */
+  /** Writes the type-specific fields that follow the epoch in the group's metadata record. */
   protected abstract void writeEpoch(FieldWriter out, G group);
 
   protected abstract G readEpoch(FieldReader in, G group);
@@ -92,13 +95,19 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
 
   protected abstract void writeAssigned(FieldWriter out, SortedMap<W, Integer> work);
 
-  /** Reads a target or an assignment. Work that was stored without an epoch gets this one. */
+  /**
+   * Reads the partitions or tasks of a target or current assignment, each with its assignment
+   * epoch. Entries stored without an epoch get the given default.
+   */
   protected abstract SortedMap<W, Integer> readWork(FieldReader in, int otherwise);
 
-  /** Replays the record that only this type has. The key is read up to the group's id. */
+  /**
+   * Applies the record type that only this type of group has, and returns the changed group. The
+   * key reader is positioned after the group ID, and an empty value is a tombstone.
+   */
   protected abstract G replayOwn(G group, FieldReader key, Optional<ByteBuffer> value);
 
-  /** Whether a member's record lists the work that it must give up. */
+  /** Returns whether this group type's current-assignment record has a list of work to revoke. */
   protected boolean hasRevocations() {
     return true;
   }
@@ -154,7 +163,10 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
         .toList();
   }
 
-  /** The records that delete these members and then the group's epochs. */
+  /**
+   * Returns the tombstones that delete the given members' records and then the group's epoch
+   * records.
+   */
   protected List<CoordinatorRecord> tombstones(String group, Collection<String> members) {
     List<CoordinatorRecord> records = new ArrayList<>();
     members.forEach(member -> records.addAll(tombstones(group, member)));
@@ -216,7 +228,10 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
 
   // --- replaying
 
-  /** The state after a record; the same state if the record is not about this type of group. */
+  /**
+   * Applies a record of {@code __consumer_offsets} and returns the new state, or the same state if
+   * the record belongs to another type of group.
+   */
   public GroupsState replay(GroupsState state, RecordKey.Other key, Optional<Bytes> value) {
     int type = key.type();
     if (!keys.has(type)) {
@@ -278,7 +293,10 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
     return group.with(type == keys.member() ? readMetadata(in, member) : member.with(current(in)));
   }
 
-  /** Work that was stored without an epoch may be committed only in the member's epoch. */
+  /**
+   * Reads a member's current assignment. Work stored without an assignment epoch gets the member
+   * epoch, so it can be committed only in that epoch.
+   */
   private CurrentAssignment<W> current(FieldReader in) {
     int epoch = in.int32();
     int previousEpoch = in.int32();
@@ -301,7 +319,10 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
     return partitions;
   }
 
-  /** Passes on each number that {@link #writeNumbers} wrote, with its epoch. */
+  /**
+   * Reads the partition numbers that {@link #writeNumbers} wrote, and passes each to the reader
+   * with its assignment epoch, or with the default if none was stored.
+   */
   protected static void readNumbers(
       FieldReader in, int otherwise, BiConsumer<Integer, Integer> reader) {
     List<Integer> numbers = in.ints();

@@ -18,9 +18,10 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * The changes that all types of {@link EpochGroup} make in the same way: members are replaced,
- * leave or time out, epochs begin, and targets are stored and reached. Each change goes into a step
- * with its records and timers. A subclass adds what begins an epoch, and how targets are computed.
+ * The membership changes that all types of {@link EpochGroup} share: replacing, removing and timing
+ * out members, beginning group epochs, and storing target and current assignments. Each change is
+ * added to a {@code GroupStep} with its records and timers. A subclass decides what begins an epoch
+ * and how targets are computed.
  */
 public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochMember<M, W>, W> {
   private final EpochRecords<G, M, W> records;
@@ -29,11 +30,12 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     this.records = records;
   }
 
-  /** How long each member of a group may be silent. */
+  /** Returns a function that gives the session timeout of each member of the group. */
   protected abstract ToIntFunction<M> sessionTimeoutsMs(G group, ClusterImage image);
 
   /**
-   * Prepares the next epoch after members were removed. Empty if the group has changed its type.
+   * Updates the group after members were removed, before its next epoch begins. Returns empty if
+   * the group was converted to another type instead.
    */
   protected abstract Optional<G> afterRemoval(GroupStep step, G group, GroupTrigger trigger);
 
@@ -44,10 +46,9 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   // --- joining
 
   /**
-   * The group that a heartbeat names. A join creates it, also in place of a classic group without
-   * members, whose offsets stay.
-   *
-   * @param upgrade converts a classic group that has members, if that is possible
+   * Returns the group that a heartbeat names. A join creates a missing group, and replaces an empty
+   * classic group while keeping its offsets.
+   * @param upgrade converts a classic group that has members, or returns empty if it cannot
    * @throws GroupIdNotFoundException if there is no such group of this type
    */
   public G group(
@@ -77,7 +78,10 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     return step.write(group, records.current(group.id(), member));
   }
 
-  /** A static member goes on under another id, and keeps its work. */
+  /**
+   * Replaces a static member by one with a new member ID, which inherits its current and target
+   * assignment.
+   */
   public G replace(GroupStep step, G group, M member, String newId) {
     M successor = member.successor(newId, member.current().stopped(0, 0));
     step.history(group.id())
@@ -94,16 +98,19 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     return step.write(group, records.epoch(group));
   }
 
-  /** How much is left of a wait. It is over if the clock has gone back before its beginning. */
+  /**
+   * Returns the milliseconds that remain of a wait of the given start and length. Returns 0 if the
+   * clock was set back to before the start.
+   */
   protected static long leftMs(GroupStep step, long sinceMs, int lengthMs) {
     long passedMs = step.nowMs() - sinceMs;
     return passedMs < 0 ? 0 : Math.max(0, lengthMs - passedMs);
   }
 
   /**
-   * Stores the targets for the group's epoch.
-   *
-   * @param atMs from when the assignment interval counts; 0 if the next targets need not wait
+   * Stores the members' target assignments for the current group epoch.
+   * @param atMs the time at which the assignment interval starts, or 0 if the next assignment need
+   * not wait
    */
   protected G assign(GroupStep step, G before, Map<String, ? extends Set<W>> targets, long atMs) {
     G group = before;
@@ -117,7 +124,10 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     return endRebalanceIfDone(step, step.write(group, records.targetEpoch(group)));
   }
 
-  /** Stores a member's new assignment. It has a deadline while it must give up work. */
+  /**
+   * Stores a member's new current assignment. Starts the member's revocation timer if it must
+   * revoke work, and cancels that timer otherwise.
+   */
   protected G move(GroupStep step, G group, M moved) {
     GroupTimer revoke = new GroupTimer.Revoke(group.id(), moved.id());
     if (moved.current().isRevoking()) {
@@ -147,7 +157,10 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     remove(step, before, List.of(member), _ -> GroupTrigger.of(cause, member.name()));
   }
 
-  /** Removes members in one epoch. Other members may then get their work. */
+  /**
+   * Removes members from the group and begins one new group epoch, in which their work can be
+   * reassigned.
+   */
   public void remove(GroupStep step, G before, List<M> gone, Function<M, GroupTrigger> why) {
     if (gone.isEmpty()) {
       return;
@@ -166,7 +179,8 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     afterRemoval(step, left, last)
         .map(group -> beginEpoch(step, group, last))
         .filter(Group::isVacant)
-        // No work is left to be assigned, and the next member need not wait.
+        // An empty group has nothing to assign, and its next member need not wait for the
+        // assignment interval.
         .ifPresent(group -> assign(step, group, Map.of(), 0));
   }
 
@@ -180,7 +194,10 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
 
   // --- timers
 
-  /** Sets the members' timers after a load, if the group is of this type. */
+  /**
+   * Starts the members' session and revocation timers after the coordinator has loaded the group.
+   * Does nothing for a group of another type.
+   */
   public void loaded(GroupStep step, String id, ClusterImage image) {
     records.find(step.state(), id).ifPresent(group -> setTimers(step, group, image));
   }
@@ -195,12 +212,12 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     }
   }
 
-  /** Removes a member that has been silent for too long, or has missed a deadline. */
+  /** Removes a member whose session timeout or rebalance deadline has expired. */
   public void timedOut(GroupStep step, String id, String memberId, GroupCause cause) {
     removeIf(step, id, memberId, cause, _ -> true);
   }
 
-  /** Removes a member that has not given up its work in time. */
+  /** Removes a member that has not revoked its partitions or tasks within its rebalance timeout. */
   public void revokeTimedOut(GroupStep step, String id, String memberId) {
     removeIf(
         step, id, memberId, GroupCause.REVOKE_TIMEOUT, member -> member.current().isRevoking());

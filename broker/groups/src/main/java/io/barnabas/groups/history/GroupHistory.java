@@ -11,18 +11,21 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The recent events of one group. They are kept encoded, which takes a quarter of the heap.
- *
- * @param encoded the events, newest first
- * @param rebalanceSinceMs when the running rebalance began
- * @param late the member that this rebalance last waited for; not in the records
+ * The recent events of one group. They are kept encoded, which needs a quarter of the heap that
+ * objects would.
+ * @param encoded the encoded events, newest first
+ * @param rebalanceSinceMs the wall-clock start of the current rebalance; empty if there is none
+ * @param late the member that the current rebalance most recently waited for; kept only in memory
  */
 public record GroupHistory(
     Bytes encoded, OptionalLong rebalanceSinceMs, Optional<MemberName> late) {
   public static final GroupHistory NONE =
       new GroupHistory(Bytes.EMPTY, OptionalLong.empty(), Optional.empty());
 
-  /** So many changes of offsets outlast any number of rebalances. */
+  /**
+   * This many offset-change events are kept in a group's history, however many rebalance events
+   * follow.
+   */
   private static final int KEPT_OFFSET_EVENTS = 8;
 
   /** The events, oldest first. */
@@ -30,7 +33,7 @@ public record GroupHistory(
     return newestFirst().toList().reversed();
   }
 
-  /** Decodes each event only when it is needed. */
+  /** Returns the group's events, newest first, decoding each one lazily. */
   public Stream<GroupEvent> newestFirst() {
     return HistoryRecords.events(encoded);
   }
@@ -39,7 +42,10 @@ public record GroupHistory(
     return newestFirst().findFirst();
   }
 
-  /** Adds an event, and drops old ones until all fit. The new one always stays. */
+  /**
+   * Returns the history with an event added and old events dropped until it fits the size limit.
+   * The new event is always kept.
+   */
   public GroupHistory with(GroupEvent event, int maxBytes) {
     List<GroupEvent> older = new ArrayList<>(events());
     int bytes = encoded.size() + HistoryRecords.encode(List.of(event)).size();
@@ -61,12 +67,18 @@ public record GroupHistory(
     return 0;
   }
 
-  /** A history of these events, oldest first. */
+  /**
+   * Returns a copy of the history whose events are replaced by the given ones, which are listed
+   * oldest first.
+   */
   public GroupHistory with(List<GroupEvent> events) {
     return new GroupHistory(HistoryRecords.encode(events.reversed()), rebalanceSinceMs, late);
   }
 
-  /** Begins a rebalance, or ends one. */
+  /**
+   * Returns a copy of the history in which a rebalance has been running since the given time, or
+   * none is running if the time is empty.
+   */
   public GroupHistory rebalancing(OptionalLong sinceMs) {
     return new GroupHistory(encoded, sinceMs, Optional.empty());
   }

@@ -7,10 +7,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a group changes. No generation or epoch begins without one.
- *
- * @param clientReason the client's own words (KIP-800)
- * @param durationMs the timeout or retention that ran out, or the length of a rebalance
+ * The reason for a change of a group, for its history. Every new generation or group epoch has one.
+ * @param clientReason the reason that the client sent (KIP-800)
+ * @param durationMs the timeout or retention that expired, or the duration of a rebalance
  */
 public record GroupTrigger(
     GroupCause cause,
@@ -22,7 +21,10 @@ public record GroupTrigger(
 
   private static final int MAX_CLIENT_CHARACTERS = 128;
 
-  /** The id of a classic member is its client id and a UUID. */
+  /**
+   * The length limit for a member ID in the history. A classic member's ID consists of its client
+   * ID, a hyphen and a UUID.
+   */
   private static final int MAX_MEMBER_CHARACTERS = MAX_CLIENT_CHARACTERS + 37;
 
   public static GroupTrigger of(GroupCause cause) {
@@ -34,9 +36,8 @@ public record GroupTrigger(
   }
 
   /**
-   * Names a member, with truncated ids.
-   *
-   * @param host as Kafka shows it: {@code /10.0.0.1}
+   * Builds the name of a member for the group's history, truncating long IDs.
+   * @param host the client's address as Kafka shows it: {@code /10.0.0.1}
    */
   public static MemberName name(String id, String clientId, String host) {
     return new MemberName(

@@ -27,7 +27,10 @@ public final class HistoryRecords {
 
   private HistoryRecords() {}
 
-  /** The record of a history; a tombstone if it has no events. */
+  /**
+   * Builds the {@code __consumer_offsets} record for a group's history, or a tombstone if the
+   * history has no events.
+   */
   public static CoordinatorRecord of(String group, GroupHistory history) {
     Bytes key = new FieldWriter().int16(KEY_TYPE).string(group).written();
     if (history.encoded().size() == 0) {
@@ -38,7 +41,10 @@ public final class HistoryRecords {
     return new CoordinatorRecord(key, Optional.of(out.written()));
   }
 
-  /** A version of a later release counts as no history, so that the group is still served. */
+  /**
+   * Decodes a history record's value. An unknown version, written by a later release, yields an
+   * empty history so that the group can still be served.
+   */
   public static GroupHistory decode(Bytes value) {
     FieldReader in = new FieldReader(ByteBuffer.wrap(value.array()), VERSION, VERSION);
     if (in.int16() != VERSION) {

@@ -16,21 +16,23 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * A further type of group, which another module stores in {@code __consumer_offsets}. Its groups
- * take no committed offsets. Only {@link #tasks} and {@link #positions} reach other nodes; all else
- * is part of the machine's pure decisions.
+ * Lets another module store a further type of group (share groups) in {@code __consumer_offsets}.
+ * Such groups have no committed offsets. Only {@link #tasks} and {@link #positions} contact other
+ * nodes; the other methods are part of the state machine's pure decisions.
  */
 public interface GroupExtension {
-  /** Replays the groups' records, and removes the members that time out. */
+  /**
+   * Returns the membership logic of the extension's groups, which replays their records and removes
+   * members that time out.
+   */
   Membership<?, ?, ?> membership();
 
   CoordinatorDecision<GroupsState, GroupTimer> decide(
       GroupStep step, GroupCommand.Extension command, long waiter, ClusterImage image);
 
   /**
-   * Deletes one of its groups.
-   *
-   * @throws org.apache.kafka.common.errors.ApiException to refuse that
+   * Deletes a group of the extension's type, in response to DeleteGroups.
+   * @throws org.apache.kafka.common.errors.ApiException if the group cannot be deleted
    */
   void deleteGroup(GroupStep step, String id, long waiter);
 
@@ -42,6 +44,9 @@ public interface GroupExtension {
 
   RemoteTasks<GroupsState, GroupCommand, ?> tasks();
 
-  /** The offsets from which the lag of one of its groups counts. */
+  /**
+   * Fetches, for each partition, the offset from which the lag of one of the extension's groups is
+   * measured.
+   */
   CompletableFuture<Map<TopicIdPartition, Long>> positions(Group group);
 }

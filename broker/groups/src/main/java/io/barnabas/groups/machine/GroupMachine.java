@@ -50,7 +50,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The groups of one partition of {@code __consumer_offsets}. Has no state of its own. */
+/**
+ * The state machine for the groups and offsets in one partition of {@code __consumer_offsets}. It
+ * is stateless itself: each method maps a state and an input to a new state or a decision.
+ */
 public final class GroupMachine implements StateMachine<GroupsState, GroupCommand, GroupTimer> {
   private final GroupLimits limits;
   private final long historyBudgetBytes;
@@ -66,19 +69,24 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   private final MixedJoins mixedJoining;
   private final MixedMembers mixedMembers;
 
-  /** One for each type of group with epochs. Each ignores the groups of other types. */
+  /**
+   * The membership logic for each type of group that has epochs. Each ignores groups of other
+   * types.
+   */
   private final List<Membership<?, ?, ?>> memberships;
 
-  /** A machine without an extension, in which only each group's own limit bounds the histories. */
+  /**
+   * Creates a state machine without share groups and without a total budget for group histories.
+   */
   public GroupMachine(
       GroupLimits limits, ConsumerLimits consumerLimits, StreamsLimits streamsLimits) {
     this(limits, consumerLimits, streamsLimits, Optional.empty(), Long.MAX_VALUE);
   }
 
   /**
-   * A machine with a budget for histories.
-   *
-   * @param historyBudgetBytes for each partition; see {@link GroupHistories}
+   * Creates a state machine with an optional further group type and a heap budget for group
+   * histories.
+   * @param historyBudgetBytes the budget for each partition; see {@link GroupHistories}
    */
   public GroupMachine(
       GroupLimits limits,
@@ -113,7 +121,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   @Override
   public GroupsState replay(GroupsState state, CoordinatorRecord record, Producer producer) {
-    // Only offsets are committed in transactions. All else counts at once, as with Kafka.
+    // Only offsets are transactional. Other records take effect at once, as in Kafka.
     return RecordKey.decode(record.key()) instanceof RecordKey.OfOffset(String group, var partition)
             && record.value().isPresent()
         ? state.withPending(
@@ -159,7 +167,10 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     return state.classic(group).isEmpty() ? state : state.without(group);
   }
 
-  /** Timers come without an image, so the state remembers whether histories may be stored. */
+  /**
+   * Records in the state the history budget and whether the feature level allows history records,
+   * because timers fire without a metadata image.
+   */
   private GroupsState keepingHistories(GroupsState state, ClusterImage image) {
     boolean isStored = Features.release(image) >= ReleaseLevels.HISTORY;
     GroupHistories now = state.histories();
@@ -168,7 +179,10 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
         : state.with(now.keeping(historyBudgetBytes, isStored));
   }
 
-  /** Each member may be silent for its whole session from now on. */
+  /**
+   * Starts the timers after the coordinator has loaded a partition. Every member gets a full
+   * session timeout from now.
+   */
   @Override
   public CoordinatorDecision<GroupsState, GroupTimer> onLoaded(
       GroupsState state, ClusterImage image, long nowMs) {
@@ -250,7 +264,8 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     Optional<ConsumerGroup> consumer = step.state().group(id, ConsumerGroup.class);
     if (consumer.isPresent() && !consumer.get().isVacant()) {
       mixedJoining.decide(step, consumer.get(), join, waiter);
-      // A static member that spoke the consumer protocol may have been the last one.
+      // The join may have replaced a static member that was the last one to use the consumer
+      // protocol.
       step.state()
           .group(id, ConsumerGroup.class)
           .filter(downgrade::isDue)

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class GroupProgress {
   private GroupProgress() {}
 
-  /** The generation of a classic group, or the epoch of another. */
+  /** Returns the generation of a classic group, or the group epoch of any other type of group. */
   public static int generation(Group group) {
     return group instanceof EpochGroup<?, ?, ?> withEpochs
         ? withEpochs.epoch()
@@ -31,7 +31,7 @@ public final class GroupProgress {
         .max();
   }
 
-  /** The client id of each member. */
+  /** Returns the client ID of each member of the group. */
   public static Stream<String> clientIds(Group group) {
     return group.members().values().stream()
         .map(member ->
@@ -40,7 +40,10 @@ public final class GroupProgress {
                 : ((ClassicMember) member).clientId());
   }
 
-  /** What the other members wait for from this one. */
+  /**
+   * Returns the step of the current rebalance (revoking, rejoining or assigning) for which the
+   * group waits on this member, or empty if there is none.
+   */
   public static Optional<Awaited> awaited(Group group, String memberId) {
     if (group instanceof EpochGroup<?, ?, ?> withEpochs) {
       return withEpochs

@@ -43,12 +43,15 @@ public final class GroupReads {
         .filter(offset -> !DeletedTopics.isOther(offset.topicId(), partition.topicId()));
   }
 
-  /** The partitions for which a group committed offsets in open transactions. */
+  /** Returns the partitions for which the group has offsets pending in open transactions. */
   public static Set<TopicPartition> unstable(GroupsState state, String group) {
     return state.pending().of(group);
   }
 
-  /** A group's offsets for the topics of an image, by topic and number of the partition. */
+  /**
+   * Returns a group's committed offsets for the topics that exist in the metadata image, by topic
+   * and partition number.
+   */
   public static Map<NamedTopic, Map<Integer, CommittedOffset>> offsets(
       GroupsState state, String group, ClusterImage image) {
     Map<NamedTopic, Map<Integer, CommittedOffset>> found = new HashMap<>();
@@ -70,7 +73,10 @@ public final class GroupReads {
     void read(TopicIdPartition partition, long offset) throws IOException;
   }
 
-  /** Reads the same offsets as {@link #offsets}, without copies of their maps. */
+  /**
+   * Passes each of a group's committed offsets for existing topics to the reader. Unlike {@link
+   * #offsets}, it copies no maps.
+   */
   public static void readOffsets(
       GroupsState state, String group, ClusterImage image, OffsetReader reader) throws IOException {
     for (var topic : state.offsets().of(group).entrySet()) {
@@ -118,7 +124,10 @@ public final class GroupReads {
     return state.group(id).map(group -> group.members().size()).orElse(0);
   }
 
-  /** A group of the classic protocol with its members; empty if there is none. */
+  /**
+   * Builds the DescribeGroups entry of a classic group. The result is empty if there is no classic
+   * group with this ID.
+   */
   public static Optional<DescribedGroup> describe(GroupsState state, String id) {
     return state.classic(id).map(GroupReads::describe);
   }
@@ -149,10 +158,9 @@ public final class GroupReads {
   }
 
   /**
-   * The groups of these states and types.
-   *
-   * @param states in any case; none means all
-   * @param types in any case; none means all
+   * Builds the ListGroups entries of the groups that match both filters.
+   * @param states the group states to include, ignoring case; an empty list means all
+   * @param types the group types to include, ignoring case; an empty list means all
    */
   public static List<ListedGroup> list(GroupsState state, List<String> states, List<String> types) {
     Set<String> wantedStates = lowerCase(states);

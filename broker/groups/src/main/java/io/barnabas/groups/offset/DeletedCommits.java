@@ -17,22 +17,29 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 
 /**
- * Recognises commits that say how far a member read a topic that is deleted. A consumer commits
- * before it gives a partition up, and names the topic that has the name now, in which the offset
- * means nothing.
+ * Detects offset commits that were meant for a deleted topic. A consumer commits before it revokes
+ * a partition, and identifies the topic by name. If the topic was recreated, the offset would be
+ * stored for the new topic, in which it is meaningless.
  */
 final class DeletedCommits {
   private final CurrentAssignment<PartitionId> current;
   private final Map<Uuid, String> names;
 
-  /** By partition number: the ids of the deleted topics in which the member has that partition. */
+  /**
+   * For each partition number, the IDs of the deleted topics in which the member still holds that
+   * partition.
+   */
   private final Map<Integer, Set<Uuid>> deleted = new HashMap<>();
 
-  /** The names of the topics that the group reads. Empty if none of its topics is deleted. */
+  /**
+   * The names of the group's subscribed topics. It is filled only if the member holds a partition
+   * of a deleted topic.
+   */
   private Set<String> read = Set.of();
 
   /**
-   * The partitions that members have had since this member's epoch. They belong to no newer topic.
+   * The partitions that were assigned to any member no later than the committing member's epoch,
+   * and so cannot belong to a topic recreated since.
    */
   private final Set<PartitionId> longHeld = new HashSet<>();
 
@@ -64,7 +71,10 @@ final class DeletedCommits {
     }
   }
 
-  /** Finds the partitions of a request whose offsets belong to deleted topics. */
+  /**
+   * Returns a predicate that is true for the partitions of a commit request whose offsets were
+   * meant for a deleted topic.
+   */
   static Predicate<TopicIdPartition> in(
       OffsetCommitRequestData request, GroupsState state, ClusterImage image) {
     Optional<ConsumerGroup> group = state.group(request.groupId(), ConsumerGroup.class);
@@ -77,7 +87,10 @@ final class DeletedCommits {
         : new DeletedCommits(group.get(), member.get(), state.heldNames(), image)::matches;
   }
 
-  /** Most members commit only partitions that they have. */
+  /**
+   * Returns whether the member holds every partition in its commit request, which is the usual
+   * case.
+   */
   private static boolean hasAll(
       CurrentAssignment<PartitionId> current, OffsetCommitRequestData request) {
     return request.topics().stream()
@@ -97,9 +110,10 @@ final class DeletedCommits {
   }
 
   /**
-   * A coordinator that took over after the deletion knows only the topic's id. Then the name may be
-   * that of any topic that is new to the group. A dropped offset only has records read again, but
-   * an offset that is kept wrongly has records skipped.
+   * Returns whether the deleted topic with this ID may have had the name of the committed
+   * partition's topic. A coordinator that took over after the deletion has only the ID, and then
+   * assumes so for any topic that is new to the group. That is the safe side: a dropped offset
+   * causes reprocessing, but a wrongly kept one skips records.
    */
   private boolean mayHaveHadNameOf(Uuid topic, TopicIdPartition committed) {
     String known = names.get(topic);

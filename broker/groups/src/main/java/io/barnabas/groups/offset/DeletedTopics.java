@@ -25,19 +25,23 @@ import org.apache.kafka.common.Uuid;
 import org.pcollections.PMap;
 
 /**
- * Forgets the offsets of deleted topics, a bounded number at a time. A timer continues until none
- * is left, even if the log refuses a batch. Offsets of a newer topic with the same name stay: each
- * offset has the id of its topic.
+ * Deletes the committed offsets of deleted topics in bounded batches. A timer repeats this until
+ * none is left, even if the log rejects a batch. Offsets of a recreated topic with the same name
+ * are kept, because each offset has its topic's ID.
  */
 public final class DeletedTopics {
   /**
-   * The pause before another look at offsets that must stay as they are for an open transaction.
+   * The delay before retrying offsets that cannot be changed while a transaction on them is open.
    */
   private static final long TRANSACTION_WAIT_MS = 1_000;
 
   private DeletedTopics() {}
 
-  /** Finds the topics that were deleted before this node coordinated the groups. */
+  /**
+   * Compares the loaded offsets with the metadata image, and schedules the deletion of those whose
+   * topics were deleted before this node became the coordinator. Also schedules adding topic IDs to
+   * offsets that lack them.
+   */
   public static void look(GroupStep step, ClusterImage image) {
     Set<NamedTopic> known = new HashSet<>(step.state().offsets().topics());
     known.addAll(step.state().pending().topics());
@@ -55,10 +59,10 @@ public final class DeletedTopics {
   }
 
   /**
-   * Gives the topic's id to offsets that old clients committed without one. Without it they would
-   * look like offsets of a later topic with the same name, if the topic is deleted while no node
-   * coordinates the group. The new record of an offset would replace that of an open transaction,
-   * so such an offset gets its id after the end of the transaction.
+   * Adds the topic ID to offsets that were stored without one, so that they cannot be mistaken for
+   * offsets of a recreated topic with the same name. An offset with an open transaction is
+   * rewritten only after the transaction ends, because the new record would supersede the
+   * transaction's.
    */
   public static void adopt(GroupStep step, GroupTimer.Adopt asked) {
     String name = asked.topic();
@@ -89,13 +93,14 @@ public final class DeletedTopics {
   }
 
   /**
-   * Whether an offset belongs to another topic than this one. False for an offset without an id.
+   * Returns whether an offset's topic ID differs from the given topic ID. Returns false for an
+   * offset stored without a topic ID.
    */
   public static boolean isOther(Uuid committedFor, Uuid topic) {
     return !committedFor.equals(Uuid.ZERO_UUID) && !committedFor.equals(topic);
   }
 
-  /** Takes notice of topics that were deleted just now. */
+  /** Schedules the deletion of the committed offsets of topics that have just been deleted. */
   public static void deleted(GroupStep step, Set<NamedTopic> topics) {
     Set<NamedTopic> committed = new HashSet<>();
     Set<NamedTopic> pending = step.state().pending().topics();
@@ -115,7 +120,10 @@ public final class DeletedTopics {
     keepNames(step, topics);
   }
 
-  /** A consumer that gives up a deleted topic commits by its name, which a new topic may have. */
+  /**
+   * Remembers the names of deleted topics whose partitions consumers still hold. A consumer that
+   * revokes such a partition commits by topic name, which a new topic may have by then.
+   */
   private static void keepNames(GroupStep step, Set<NamedTopic> topics) {
     if (topics.isEmpty()) {
       return;
@@ -130,7 +138,7 @@ public final class DeletedTopics {
     step.keepHeldNames(names);
   }
 
-  /** Forgets the names of topics that no consumer has any more. */
+  /** Drops the remembered names of deleted topics whose partitions no consumer holds any more. */
   public static void forgetNames(GroupStep step) {
     PMap<Uuid, String> names = step.state().heldNames();
     if (!names.isEmpty()) {
@@ -140,7 +148,10 @@ public final class DeletedTopics {
     }
   }
 
-  /** The ids of all topics that consumers have. */
+  /**
+   * Returns the IDs of all topics in which a consumer group member is assigned or is revoking a
+   * partition.
+   */
   private static Set<Uuid> held(GroupsState state) {
     Set<Uuid> held = new HashSet<>();
     for (Group group : state.groups().values()) {
@@ -161,7 +172,9 @@ public final class DeletedTopics {
     }
   }
 
-  /** Forgets as much as goes into one batch, and goes on with a timer. */
+  /**
+   * Deletes as many offsets of deleted topics as fit into one batch, and sets a timer to continue.
+   */
   public static void forget(GroupStep step) {
     for (NamedTopic topic : step.state().deleted()) {
       for (String group : step.state().offsets().groupsOf(topic)) {
@@ -184,8 +197,9 @@ public final class DeletedTopics {
   }
 
   /**
-   * Keeps the offsets of open transactions from ever counting. An offset for a newer topic of the
-   * same name is written again for that. Returns false if the batch is full.
+   * Supersedes a deleted topic's offsets in open transactions, so that they never take effect. It
+   * writes a tombstone, or rewrites the offset of a recreated topic with the same name. Returns
+   * false if the batch became full.
    */
   private static boolean forgetPending(GroupStep step, NamedTopic topic) {
     for (Place place : step.state().pending().of(topic)) {
@@ -205,7 +219,10 @@ public final class DeletedTopics {
     return true;
   }
 
-  /** Returns false if the batch is full. */
+  /**
+   * Deletes one group's committed offsets for a deleted topic. Returns false if the batch became
+   * full before all were deleted.
+   */
   private static boolean forget(GroupStep step, String group, NamedTopic topic) {
     List<GroupEvent.Offset> lost = new ArrayList<>();
     boolean isDone = true;
@@ -226,9 +243,9 @@ public final class DeletedTopics {
   }
 
   /**
-   * Whether an open transaction has an offset there for a newer topic of the same name. Any record
-   * there would replace that offset, so the offsets of deleted topics stay until the transaction
-   * ends.
+   * Returns whether an open transaction has an offset under this key for a recreated topic of the
+   * same name. Any new record with the key would supersede that offset, so the deleted topic's
+   * offset stays until the transaction ends.
    */
   private static boolean isNeeded(GroupStep step, Place place) {
     return step.state().pending().topics(place).stream()

@@ -53,7 +53,10 @@ public final class OffsetManager {
 
   // --- committing
 
-  /** Keeps offsets. */
+  /**
+   * Validates and stores the offsets of a commit request, and responds with an error code for each
+   * partition.
+   */
   public void commit(GroupStep step, GroupCommand.Commit command, ClusterImage image, long waiter) {
     OffsetCommitRequestData request = command.request();
     GroupsState before = step.state();
@@ -93,7 +96,10 @@ public final class OffsetManager {
     step.respond(waiter, isReset ? new ResetResponse(response) : response);
   }
 
-  /** The error of a commit for each partition, or NONE. */
+  /**
+   * Checks the committing member against its group, and returns a function that gives each
+   * partition's error, or NONE if the commit is allowed.
+   */
   public static Function<TopicIdPartition, Errors> checkMember(
       GroupStep step, GroupCommand.Commit command) {
     Optional<Group> known = step.state().group(command.request().groupId());
@@ -113,7 +119,10 @@ public final class OffsetManager {
         : known.get().checkCommit(step, command);
   }
 
-  /** The error if the topic was deleted while the commit waited to be decided, or NONE. */
+  /**
+   * Returns the error for a topic that was deleted while the commit was queued, or NONE if the
+   * topic still exists.
+   */
   private static Errors checkTopic(NamedTopic topic, int version, ClusterImage image) {
     Uuid now = image.topicIds().getOrDefault(topic.name(), Uuid.ZERO_UUID);
     if (!DeletedTopics.isOther(topic.id(), now)) {
@@ -214,7 +223,10 @@ public final class OffsetManager {
         || state.pending().has(group, partition);
   }
 
-  /** Forgets a group that has no members, with all its offsets. */
+  /**
+   * Deletes a group with all its offsets and its history, or responds with an error if it is
+   * missing or has members.
+   */
   public void deleteGroup(GroupStep step, String id, long waiter) {
     Optional<Group> group = step.state().group(id);
     Errors response = Errors.NONE;
@@ -242,9 +254,12 @@ public final class OffsetManager {
     return partitions;
   }
 
-  // --- time
+  // --- expiry
 
-  /** Forgets expired offsets, groups without members and offsets, and their histories. */
+  /**
+   * Deletes expired offsets, and groups that have neither members nor offsets along with their
+   * histories. Then schedules the next check.
+   */
   public void expire(GroupStep step) {
     Set<String> ids = step.state().ids();
     for (String id : ids) {
@@ -310,7 +325,8 @@ public final class OffsetManager {
   }
 
   /**
-   * The offsets of a classic group that had members age from the time when its last member left.
+   * Returns the wall-clock time at which an empty classic group lost its last member, from which
+   * its offsets' retention counts. Returns -1 for other groups.
    */
   private static long leftMs(Group group) {
     return group instanceof ClassicGroup classic && classic.protocolType().isPresent()

@@ -17,22 +17,24 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 
 /**
- * Records the commits from outside a group that may be resets. A consumer that assigns its own
- * partitions sends the same requests as its ordinary work. So a commit is a reset only if it comes
- * from an admin client or moves an offset back. The first to follow the group's own members may be
- * either, and has a cause of its own.
+ * Records offset resets in a group's history. Consumers that assign their own partitions also
+ * commit as non-members, so such a commit counts as a reset only if it comes from an admin client
+ * or moves an offset back. The first non-member commit after a group had members could be either,
+ * and gets a separate cause.
  */
 final class OffsetResets {
-  /** Two consumers that overwrite each other's offsets make one event in this time. */
+  /**
+   * Backward commits within this time of a recorded reset add no new event, so that two consumers
+   * that overwrite each other's offsets do not flood the history.
+   */
   private static final long REPEAT_MS = 60_000;
 
   private OffsetResets() {}
 
   /**
-   * Looks at a commit that the step has decided.
-   *
-   * @param before the state before that commit
-   * @return whether it has moved an offset back, or is recorded for another reason
+   * Adds a non-member's commit to the group's history if it may be a reset.
+   * @param before the state before the commit was applied
+   * @return whether the commit moved an offset back, or was recorded for another reason
    */
   static boolean record(
       GroupStep step, GroupsState before, OffsetCommitRequestData request, GroupCommand.Client by) {
@@ -86,7 +88,10 @@ final class OffsetResets {
     return moved;
   }
 
-  /** The change of an offset that is about to be forgotten. */
+  /**
+   * Builds the history entry for an offset that is about to be deleted, with its current value and
+   * no new one.
+   */
   static GroupEvent.Offset loss(GroupsState state, String group, TopicPartition partition) {
     return new GroupEvent.Offset(
         partition.topic(),

@@ -25,10 +25,16 @@ final class EventSelection {
   private final int limit;
   private final boolean follows;
 
-  /** The most wanted first. */
+  /**
+   * The selected events, in order of priority: oldest first if the query continues from a cursor,
+   * and otherwise newest first.
+   */
   private final TreeSet<Found> found;
 
-  /** Without a cursor, all that exists now counts as seen, also what the report leaves out. */
+  /**
+   * The sequence number to continue after, for each partition of {@code __consumer_offsets}. For a
+   * query without a cursor it is past all existing events, even those that the report omits.
+   */
   private final Map<Integer, Long> cursor = new HashMap<>();
 
   private boolean more;
@@ -44,9 +50,8 @@ final class EventSelection {
   }
 
   /**
-   * Looks at a group's events, and decodes only those that are new enough.
-   *
-   * @param partition of {@code __consumer_offsets}
+   * Adds a group's matching events to the selection, decoding only those that are new enough.
+   * @param partition the partition of {@code __consumer_offsets} that stores the group
    */
   void add(String group, int partition, GroupHistory history) {
     if (!follows) {

@@ -52,7 +52,10 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Makes the reports about groups from the coordinator's replicated state. */
 public final class GroupReporters {
-  /** The long lists of a report get multiples of this. */
+  /**
+   * The unit of the size limits for the lists in a report; each list may use a fraction or multiple
+   * of it.
+   */
   private static final int MAX_LIST_BYTES = Query.MAX_REPORT_BYTES / 4;
 
   private static final int MAX_SUMMARY_TOPICS = 5;
@@ -127,7 +130,10 @@ public final class GroupReporters {
         lags.of(id).samples().stream().mapToLong(LagSample::timeMs).findFirst());
   }
 
-  /** Each heartbeat sets the timer of its session, so its time needs no bookkeeping. */
+  /**
+   * Lists a group's members for its report. The time of each member's last heartbeat is derived
+   * from the age of its session timer.
+   */
   private List<GroupReport.Member> members(Group group, long nowMs) {
     List<GroupReport.Member> members = new ArrayList<>();
     for (String id : group.members().keySet()) {

@@ -50,7 +50,10 @@ public final class LagSampler {
   private static final long MAX_PAUSE_MS = 60_000;
   private static final long LEADER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** Bounds how long the late positions of the extension delay the samples of other groups. */
+  /**
+   * After this many share groups have timed out on their positions, the rest are skipped in that
+   * sample, so that other groups' samples are not delayed further.
+   */
   private static final int MAX_LATE_GROUPS = 3;
 
   private final World world;
@@ -59,15 +62,18 @@ public final class LagSampler {
   private final Optional<GroupExtension> extension;
   private final HeapAllowance heap;
 
-  /** Written by the sampling thread. */
+  /** The lag samples by group ID. Only the sampling thread replaces the map. */
   private volatile Map<String, LagSeries> byGroup = Map.of();
 
-  /** The offsets from which the lag of one group counts. */
+  /** The offsets, one for each partition, from which a group's lag is measured. */
   private interface Positions {
     void forEach(PositionReader reader);
   }
 
-  /** The offset and its time may be {@link SampledPartition#NONE}. */
+  /**
+   * Receives a group's offset in one partition and the time of its commit. Either may be {@link
+   * SampledPartition#NONE}.
+   */
   private interface PositionReader {
     void accept(TopicIdPartition id, long offset, long committedMs);
   }
@@ -77,9 +83,8 @@ public final class LagSampler {
   private record Ends(long highWatermark, long lastStableOffset) {}
 
   /**
-   * Takes no sample before {@link #start}.
-   *
-   * @param heap the groups that do not fit into it have no samples
+   * Creates a sampler, which is idle until {@link #start}.
+   * @param heap the memory limit for samples; groups beyond it get none
    */
   public LagSampler(
       World world,
@@ -95,8 +100,8 @@ public final class LagSampler {
   }
 
   /**
-   * Samples until the result is closed. A sample of many offsets is long work, which would keep a
-   * carrier thread from the connections.
+   * Starts the sampling thread, which runs until the returned handle is closed. It is a platform
+   * thread, because sampling many offsets would block a carrier thread that connections need.
    */
   public AutoCloseable start() {
     Signal signal = new Signal(world);
@@ -112,8 +117,8 @@ public final class LagSampler {
   }
 
   /**
-   * How many partitions are stuck, for each group that has some. A group in a crash loop counts
-   * also while it has no members.
+   * Returns the number of partitions in which each group is stuck, for the groups that have any. A
+   * group in a crash loop also counts while it has no members.
    */
   public Map<String, Long> overduePartitions() {
     Map<String, Long> counts = new TreeMap<>();
@@ -138,7 +143,10 @@ public final class LagSampler {
     }
   }
 
-  /** Returns the number of offsets that it looked at. */
+  /**
+   * Takes one lag sample of every group that this node coordinates, and returns the number of
+   * offsets examined.
+   */
   private long sample(Signal signal) {
     Map<String, Positions> extended = extension.map(it -> positions(it, signal)).orElse(Map.of());
     List<GroupsState> states = coordinator.readAll(state -> state);
@@ -185,8 +193,9 @@ public final class LagSampler {
   }
 
   /**
-   * Asks for one group at a time, so that samples do not crowd out other requests. A group that is
-   * late has no positions, and keeps its samples.
+   * Fetches the positions of the extension's (share) groups, one group at a time so as not to crowd
+   * out other requests. A group whose response is late gets no positions, and keeps its earlier
+   * samples.
    */
   private Map<String, Positions> positions(GroupExtension source, Signal signal) {
     List<Group> all =
@@ -210,7 +219,10 @@ public final class LagSampler {
     return groups;
   }
 
-  /** The committed offsets, and the partitions that members subscribe to without one. */
+  /**
+   * Passes each of a group's committed offsets to the reader, and {@code NONE} for each subscribed
+   * partition without one.
+   */
   private static void forEach(
       GroupsState state, Group group, ClusterImage image, PositionReader reader) {
     var offsets = state.offsets().of(group.id());
@@ -238,7 +250,10 @@ public final class LagSampler {
     }
   }
 
-  /** Asks the leaders about the partitions of which this node has no in-sync replica. */
+  /**
+   * Returns each partition's high watermark and last stable offset, from a readable local replica
+   * or else by asking the leader.
+   */
   private Map<TopicIdPartition, Ends> ends(
       Set<TopicIdPartition> partitions, ClusterImage image, Signal signal) {
     Map<TopicIdPartition, Ends> ends = new HashMap<>();
@@ -261,7 +276,10 @@ public final class LagSampler {
     return ends;
   }
 
-  /** Leaves out the partitions of which the leader does not give both ends. */
+  /**
+   * Asks a leader for the high watermarks and last stable offsets of partitions, and omits those
+   * for which it does not return both.
+   */
   private CompletableFuture<Map<TopicIdPartition, Ends>> ask(
       int leader, Set<TopicIdPartition> ids) {
     return replicas
@@ -280,7 +298,7 @@ public final class LagSampler {
             });
   }
 
-  /** The next sample of one group, while it is summed up. */
+  /** Accumulates one group's next lag sample over its partitions. */
   private static final class Sum {
     private final LagSeries before;
     private final Owners owners;
@@ -319,7 +337,10 @@ public final class LagSampler {
       }
     }
 
-    /** A sum without some partitions would look like a drop of the lag. */
+    /**
+     * Returns the group's lag series with the new sample added. The sample is dropped if a
+     * partition's high watermark is unknown, because a partial sum would look like falling lag.
+     */
     LagSeries series() {
       boolean isBusy =
           !before.samples().isEmpty() && before.samples().getLast().committed() != committed;

@@ -13,13 +13,12 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The last hour of one group's lag: its newest samples, and one of each minute before them.
- *
- * @param samples oldest first
- * @param beganMs the time of the first sample, also after that sample has been dropped
- * @param tracks the partitions that were behind at the last sample, or had a recent commit
- * @param owners at the last sample
- * @param standstills what {@link Standstills} found at the last sample
+ * The last hour of one group's lag: the newest samples in full, and one per minute before them.
+ * @param samples the samples, oldest first
+ * @param beganMs the time of the first sample ever taken, even if it has been dropped
+ * @param tracks the partitions that had lag at the last sample, or a recent commit
+ * @param owners facts about the group's members at the last sample
+ * @param standstills the partitions that {@link Standstills} flagged at the last sample
  */
 record LagSeries(
     List<LagSample> samples,
@@ -71,7 +70,7 @@ record LagSeries(
     return new LagSeries(samples, beganMs, tracks, owners, found);
   }
 
-  /** The partitions that were behind at the last sample. */
+  /** Returns the backlog of each partition in which the group had lag at the last sample. */
   Map<TopicPartition, Backlog> backlogs() {
     Map<TopicPartition, Backlog> all = new HashMap<>();
     tracks.forEach((id, track) -> track.backlog(owners).ifPresent(it -> all.put(id, it)));
@@ -79,7 +78,7 @@ record LagSeries(
     return all;
   }
 
-  /** At the last sample; 0 if there is none. */
+  /** Returns the group's total lag in records at the last sample, or 0 if there is no sample. */
   long lag() {
     return samples.isEmpty() ? 0 : samples.getLast().lag();
   }

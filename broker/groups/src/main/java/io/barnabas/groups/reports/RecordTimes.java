@@ -46,7 +46,10 @@ final class RecordTimes {
 
   private record Position(Replica replica, long offset) {}
 
-  /** Reads on a thread of its own, because a disk may hang. */
+  /**
+   * Looks up the record timestamps at the query's offsets, in the partitions that this node leads.
+   * The reads run on a separate thread, because a disk may hang.
+   */
   CompletableFuture<RecordTimesQuery.Report> report(
       RecordTimesQuery query, ClusterImage image, Access access) {
     List<Position> positions =
@@ -118,7 +121,10 @@ final class RecordTimes {
     return OptionalLong.empty();
   }
 
-  /** The first batch of a region, without its records. */
+  /**
+   * Reads the header of the first batch in a file region, and returns it as a batch without
+   * records.
+   */
   private static RecordBatch header(FileRegion region) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
     if (region.file().read(bytes, region.position()) < bytes.capacity()) {

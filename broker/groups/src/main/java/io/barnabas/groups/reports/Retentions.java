@@ -18,7 +18,10 @@ final class Retentions {
   private final ClusterImage image;
   private final Map<String, Limits> byTopic = new HashMap<>();
 
-  /** Each is empty if the topic deletes no records for that reason. */
+  /**
+   * A topic's {@code retention.ms} and {@code retention.bytes}. Each is empty if it is unlimited or
+   * the cleanup policy does not delete.
+   */
   private record Limits(OptionalLong ms, OptionalLong bytes) {}
 
   Retentions(Replicas replicas, ClusterImage image) {
@@ -44,7 +47,10 @@ final class Retentions {
     return deletes && limit >= 0 ? OptionalLong.of(limit) : OptionalLong.empty();
   }
 
-  /** The average of this node's replica. Empty without one, because no request gives the size. */
+  /**
+   * Returns the average bytes per offset in this node's replica of the partition, or empty if there
+   * is no readable local replica.
+   */
   private Optional<Double> bytesPerOffset(TopicPartition id) {
     return image
         .topicByName(id.topic())

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What the samples have seen of a group in one partition.
- *
- * @param sinceMs the first sample that saw this offset behind the high watermark
- * @param grownMs the last sample that saw new records
- * @param earlierEnd the high watermark at the sample before the last, or {@link #NONE}
- * @param earlierLastStableOffset the last stable offset at that sample, or {@link #NONE}
- * @param lateCommits how many commits in a row have left records that the group could have read a
- *     sample before
+ * A group's progress in one partition, as tracked across lag samples.
+ * @param sinceMs the time of the first sample that found the current committed offset behind the
+ * high watermark
+ * @param grownMs the time of the last sample that found new records
+ * @param earlierEnd the high watermark at the previous sample, or {@link #NONE}
+ * @param earlierLastStableOffset the last stable offset at the previous sample, or {@link #NONE}
+ * @param lateCommits how many consecutive commits stopped short of records that were already
+ * readable one sample earlier
  */
 record SampledPartition(
     Seen seen,
@@ -27,19 +27,26 @@ record SampledPartition(
     int lateCommits,
     Rhythm rhythm) {
 
-  /** In place of an offset or a time. */
+  /** Marks an offset or a time as absent. */
   static final long NONE = -1;
 
-  /** Markers and aborted records at the end are never committed, but they do not keep coming. */
+  /**
+   * Records must keep arriving for this long before a group counts as overdue. A few transaction
+   * markers or aborted records at the end of a log are never committed, and must not cause that
+   * verdict.
+   */
   private static final long KEEPS_COMING_MS = 30_000;
 
-  /** One late commit may have come in the middle of a burst. */
+  /**
+   * The number of consecutive late commits after which a group counts as trailing. A single one may
+   * have come in the middle of a burst.
+   */
   private static final int MIN_LATE_COMMITS = 2;
 
   /**
-   * A partition at one sample.
-   *
-   * @param offset the committed one, or {@link #NONE}, as is its time
+   * A group's committed offset and the partition's end offsets at one lag sample.
+   * @param offset the committed offset, or {@link #NONE}, in which case the commit time is absent
+   * too
    * @param end the high watermark
    */
   record Seen(long timeMs, long offset, long committedMs, long end, long lastStableOffset) {
@@ -49,19 +56,23 @@ record SampledPartition(
   }
 
   /**
-   * The members of a group at one sample.
-   *
-   * @param sinceMs when they last changed; 0 if that is not known
-   * @param pollIntervalMs a member that does not poll for so long leaves; empty without members
+   * Facts about a group's members at one lag sample.
+   * @param sinceMs when the membership last changed; 0 if unknown
+   * @param pollIntervalMs the members' longest {@code max.poll.interval.ms}; empty if there are no
+   * members
    */
   record Owners(long sinceMs, OptionalLong pollIntervalMs) {}
 
   /**
-   * The last two intervals between commits that moved the offset, or 0. Neither is shorter than the
-   * consumer's commit interval, unless a rebalance has cut it short.
+   * How often a group advances its offset in a partition: the time of the last advancing commit,
+   * and the last two intervals between such commits (0 if unknown). Neither interval is shorter
+   * than the consumer's commit interval, unless a rebalance cut it short.
    */
   record Rhythm(long movedMs, long lastMs, long earlierMs) {
-    /** New owners may have other habits. */
+    /**
+     * Returns these commit intervals, or resets them if the group's members have changed since the
+     * last commit, because new members may commit at another rate.
+     */
     Rhythm of(Owners owners) {
       return movedMs < owners.sinceMs() ? new Rhythm(owners.sinceMs(), 0, 0) : this;
     }
@@ -81,7 +92,10 @@ record SampledPartition(
     return new SampledPartition(seen, seen.timeMs(), seen.timeMs(), NONE, NONE, 0, 0, 0, rhythm);
   }
 
-  /** Older rates fade by half with each sample. */
+  /**
+   * Returns the tracked state updated with a new sample. In the produce and consume rates, the
+   * weight of older samples halves each time.
+   */
   SampledPartition next(Seen now, Owners owners) {
     if (now.offset() < seen.offset() || now.timeMs() <= seen.timeMs()) {
       return first(now, owners);
@@ -105,8 +119,9 @@ record SampledPartition(
   }
 
   /**
-   * The coordinator does not know a group's isolation level. Only a commit beyond the last stable
-   * offset shows that it is read_uncommitted.
+   * Returns whether the sampled commit stopped short of records that were readable at an earlier
+   * sample. The group's isolation level is unknown, so it counts as read_committed unless it
+   * commits beyond the last stable offset.
    */
   private boolean isLate(Seen now) {
     boolean readsUncommitted = now.offset() > now.lastStableOffset();
@@ -119,8 +134,8 @@ record SampledPartition(
   }
 
   /**
-   * An idle partition is forgotten, so that only busy groups take much heap.
-   *
+   * Returns whether the partition should still be tracked. Idle partitions are dropped, so that
+   * only busy groups use much heap.
    * @param isGroupBusy whether any offset of the group has moved since the last sample
    */
   boolean isWorthKeeping(boolean isGroupBusy) {
@@ -129,7 +144,10 @@ record SampledPartition(
         || (seen.committedMs() != NONE && isRecent && (isGroupBusy || earlierEnd != NONE));
   }
 
-  /** Empty if the group was at the end. */
+  /**
+   * Describes the group's unread records in this partition, or returns empty if it had no lag at
+   * the last sample.
+   */
   Optional<Backlog> backlog(Owners owners) {
     if (!seen.isBehind()) {
       return Optional.empty();

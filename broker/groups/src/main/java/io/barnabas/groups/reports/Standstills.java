@@ -14,11 +14,15 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the offsets of one group that stand still although no present member is to blame: members
- * come and go without passing them, or there are no members and retention is near.
+ * Finds the partitions in which a group's offset does not advance for reasons other than a slow
+ * member: either members keep restarting without getting past it, or the group has no members and
+ * retention will soon delete unread records.
  */
 final class Standstills {
-  /** A single offset before the end may be a transaction marker, which no consumer processes. */
+  /**
+   * The minimum lag for a partition to count as stuck. A single unread offset may be a transaction
+   * marker, which consumers never process.
+   */
   private static final int MIN_UNREAD_OFFSETS = 2;
 
   private final GroupsState state;
@@ -69,7 +73,10 @@ final class Standstills {
             .isPresent();
   }
 
-  /** Where the samples do not reach back far enough, as after a failover, the commit tells. */
+  /**
+   * Returns the time since which the committed offset has not advanced. If the samples do not reach
+   * back that far, as after a failover, the commit time is used.
+   */
   private long standsSinceMs(SampledPartition track) {
     long committedMs = track.seen().committedMs();
     boolean beganEarlier = track.sinceMs() <= series.beganMs();
@@ -79,8 +86,9 @@ final class Standstills {
   }
 
   /**
-   * A group keeps the offsets of topics that it no longer subscribes to, and has no subscription
-   * while it has no members. Commits for other topics then show that it has moved on to those.
+   * Returns whether the group still consumes the partition's topic, since groups keep offsets of
+   * former subscriptions. An empty group has no subscription, so recent commits for other topics
+   * are taken as evidence that it has moved on.
    */
   private boolean isRead(TopicPartition id, Restarts since) {
     if (!group.members().isEmpty() && group.subscribedTopics().isPresent()) {
@@ -93,7 +101,10 @@ final class Standstills {
             .allMatch(offset -> offset.committedMs() < since.firstMs());
   }
 
-  /** A commit after the last member has left is that of a consumer without membership. */
+  /**
+   * Returns whether the partition has lag and no consumer: the group is empty, and no non-member
+   * has committed since its last member left.
+   */
   private boolean isUnattended(SampledPartition track) {
     return group.members().isEmpty()
         && track.seen().isBehind()

@@ -30,14 +30,18 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Looks for signs of a problem in one group, without asking another node. A sign too many costs an
- * examination; a sign too few hides a problem from the explanation of the cluster.
+ * Checks one group for signs of a problem, using only this node's data. It prefers false positives,
+ * which only cost a closer examination, to misses, which would hide a problem from {@code barnabas
+ * explain}.
  */
 final class SuspectDetector {
   private static final int MAX_CLIENTS = 50;
   private static final int MAX_MARKS = 1_000;
 
-  /** Three times the longest pause between two samples. */
+  /**
+   * A lag sample older than this counts as stale. It is three times the longest pause between
+   * samples.
+   */
   private static final long STALE_MS = 180_000;
 
   private final GroupsState state;
@@ -60,7 +64,10 @@ final class SuspectDetector {
     changedMs = GroupEvent.membersChangedMs(history.newestFirst());
   }
 
-  /** A quick test for the many groups that have read everything and gone. */
+  /**
+   * Returns whether a group has no members, no lag and no recent series of rebalances. This cheap
+   * check skips the many groups that have finished their work.
+   */
   static boolean isDone(GroupsState state, Group group, LagSeries series, long nowMs) {
     return group.members().isEmpty()
         && !series.samples().isEmpty()
@@ -121,7 +128,10 @@ final class SuspectDetector {
     addIf(Sign.UNCOMMITTED, !uncommitted.isEmpty());
   }
 
-  /** Consumers that assign their own partitions commit without being members. */
+  /**
+   * Collects the signs of a problem for a group without members. Such a group may still be in use
+   * by consumers that assign their own partitions.
+   */
   private void withoutMembers() {
     long commitMs = lastCommitMs();
     boolean hadOutsiders = GroupEvent.isCommitByNonMember(commitMs, history.newest());
@@ -142,7 +152,10 @@ final class SuspectDetector {
     }
   }
 
-  /** The members of other groups, such as those of Kafka Connect, never commit. */
+  /**
+   * Returns whether the group consumes topics and commits offsets, unlike the groups of Kafka
+   * Connect, for example.
+   */
   private boolean readsTopics() {
     return group.takesOffsets() && (hasOffsets() || group.subscribedTopics().isPresent());
   }

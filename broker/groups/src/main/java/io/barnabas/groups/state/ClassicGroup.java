@@ -28,25 +28,23 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * A group of the classic protocol, or one that has nothing but offsets. Immutable.
- *
+ * The immutable state of a classic-protocol group, or of a group that only has committed offsets.
  * <pre>
  *   EMPTY ----- a member joins -----&gt; PREPARING
- *   PREPARING - all have joined, or it took too long -&gt; COMPLETING, or EMPTY without members
- *   COMPLETING - the leader brings the assignment ----&gt; STABLE
+ *   PREPARING - all have joined, or the timeout ------&gt; COMPLETING, or EMPTY without members
+ *   COMPLETING - the leader sends the assignment -----&gt; STABLE
  *   COMPLETING, STABLE - a member joins or leaves ----&gt; PREPARING
  * </pre>
- *
- * @param protocolType the group's purpose; empty if it has never had members
- * @param generation how often it has rebalanced
- * @param protocol which of the members' protocols was chosen
- * @param leader the member that assigns
- * @param members by id
- * @param pendingJoin the ids that were given to newcomers which have not come back with them
- * @param pendingSync the members that have not asked for their assignment
- * @param gathering the wait of a formerly empty group for more members; only while it is being
- *     prepared
- * @param stateSinceMs by the wall clock; -1 if it is not known
+ * @param protocolType the protocol type, such as "consumer"; empty if the group has never had
+ * members
+ * @param generation the generation ID, which rises with each rebalance
+ * @param protocol the protocol chosen from those of the members
+ * @param leader the ID of the member that computes the assignment
+ * @param members the members by member ID
+ * @param pendingJoin the IDs given to new members that have not yet joined with them
+ * @param pendingSync the IDs of the members that have not yet sent SyncGroup
+ * @param gathering the initial rebalance delay of a formerly empty group, while it runs
+ * @param stateSinceMs the wall-clock time of the last state change; -1 if unknown
  */
 public record ClassicGroup(
     String id,
@@ -82,11 +80,11 @@ public record ClassicGroup(
   }
 
   /**
-   * The time for which newcomers may still make other members wait.
-   *
-   * @param delayMs the wait under way
-   * @param leftMs after that
-   * @param hasNewcomers whether a member joined during that wait
+   * The progress of the initial rebalance delay, in which a formerly empty group waits for more
+   * members.
+   * @param delayMs the length of the current wait
+   * @param leftMs how much longer the delay may be extended after the current wait
+   * @param hasNewcomers whether a member joined during the current wait
    */
   public record Gathering(int delayMs, int leftMs, boolean hasNewcomers) {}
 
@@ -125,7 +123,10 @@ public record ClassicGroup(
     return is(State.EMPTY);
   }
 
-  /** Classic consumers name their topics only in the metadata of their protocols. */
+  /**
+   * Returns the topics that the members subscribe to, parsed from their protocol metadata. The
+   * result is empty if the group has no chosen consumer protocol, or the metadata cannot be parsed.
+   */
   @Override
   public Optional<Set<String>> subscribedTopics() {
     if (!isConsumerGroup() || protocol.isEmpty()) {
@@ -226,12 +227,15 @@ public record ClassicGroup(
     return members.values().stream().filter(ClassicMember::awaitsJoin).count();
   }
 
-  /** How long the most patient member lets others wait. */
+  /** Returns the longest rebalance timeout of any member, or 0 if there are none. */
   public int rebalanceTimeoutMs() {
     return members.values().stream().mapToInt(ClassicMember::rebalanceTimeoutMs).max().orElse(0);
   }
 
-  /** Whether a client with these protocols could be a member. */
+  /**
+   * Returns whether a client with this protocol type and these protocols is compatible with the
+   * group's current members.
+   */
   public boolean fits(String type, Collection<Protocol> offered) {
     if (is(State.EMPTY) || members.isEmpty()) {
       return !type.isEmpty() && !offered.isEmpty();
@@ -256,7 +260,7 @@ public record ClassicGroup(
     return common;
   }
 
-  /** Of the protocols that all members know, the one that most members prefer. */
+  /** Returns the protocol that most members prefer among those that all members support. */
   public String chooseProtocol() {
     Set<String> common = commonProtocols();
     Map<String, Integer> votes = new HashMap<>();
@@ -273,7 +277,10 @@ public record ClassicGroup(
         .getKey();
   }
 
-  /** Checks the ids that a request names. Returns the error, or NONE. */
+  /**
+   * Validates a request's member ID and instance ID. Returns UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID
+   * or NONE.
+   */
   public Errors check(String memberId, Optional<String> instanceId) {
     if (instanceId.isPresent()) {
       Optional<ClassicMember> known = staticMember(instanceId.get());
@@ -361,7 +368,10 @@ public record ClassicGroup(
     return withMembers(members.plus(changed.id(), changed), leader, protocolType);
   }
 
-  /** The group with a new member. The first member sets the protocol type, and leads. */
+  /**
+   * Returns the group with a new member. The first member sets the protocol type and becomes the
+   * leader.
+   */
   public ClassicGroup adding(ClassicMember newcomer, String type) {
     return withMembers(
             members.plus(newcomer.id(), newcomer),
@@ -370,14 +380,20 @@ public record ClassicGroup(
         .withPendingJoin(pendingJoin.minus(newcomer.id()));
   }
 
-  /** The group without a member. If that member led, another member leads. */
+  /**
+   * Returns the group without the given member. If that member was the leader, another becomes the
+   * leader.
+   */
   public ClassicGroup without(String memberId) {
     PSortedMap<String, ClassicMember> left = members.minus(memberId);
     Optional<String> leads = isLeader(memberId) ? left.keySet().stream().findFirst() : leader;
     return withMembers(left, leads, protocolType).withPendingSync(pendingSync.minus(memberId));
   }
 
-  /** With a static member under another id. */
+  /**
+   * Returns the group with a static member's old member ID replaced by its new one, also as leader
+   * and in the pending syncs.
+   */
   public ClassicGroup replacing(String oldId, ClassicMember renamed) {
     return withMembers(
             members.minus(oldId).plus(renamed.id(), renamed),
@@ -397,7 +413,10 @@ public record ClassicGroup(
     return awaiting(pendingJoin, changed, gathering);
   }
 
-  /** The same group, waiting for other members. */
+  /**
+   * Returns a copy of the group with the given pending joins, pending syncs and initial rebalance
+   * delay.
+   */
   private ClassicGroup awaiting(
       PSet<String> join, PSet<String> sync, Optional<Gathering> newcomers) {
     return new ClassicGroup(

@@ -7,16 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A member of a group of the classic protocol.
- *
- * @param instanceId the id of a static member
- * @param rebalanceTimeoutMs how long other members wait for it when the group rebalances
- * @param sessionTimeoutMs how long it may be silent
- * @param protocols the protocols that it supports, in its order of preference
- * @param assignment its share, as the leader wrote it
+ * A member of a classic-protocol group.
+ * @param instanceId the group instance ID, if the member is static
+ * @param rebalanceTimeoutMs how long a rebalance waits for the member to rejoin
+ * @param sessionTimeoutMs how long it may go without a heartbeat
+ * @param protocols the protocols that it supports, in order of preference
+ * @param assignment its assignment, as serialized by the group's leader
  * @param isNew whether it has not been part of a generation yet
- * @param joinWaiter the command by which it joins, or {@link #NO_WAITER}
- * @param syncWaiter the command by which it waits for its assignment, or {@link #NO_WAITER}
+ * @param joinWaiter identifies its JoinGroup request that awaits a response, or is {@link
+ * #NO_WAITER}
+ * @param syncWaiter identifies its SyncGroup request that awaits a response, or is {@link
+ * #NO_WAITER}
  */
 public record ClassicMember(
     String id,
@@ -32,7 +33,7 @@ public record ClassicMember(
     long syncWaiter) {
   public static final long NO_WAITER = -1;
 
-  /** The memory that a small object of a member takes beside its text. */
+  /** The estimated heap use of a protocol object, excluding its name and metadata. */
   private static final int OBJECT_BYTES = 64;
 
   public record Protocol(String name, Bytes metadata) {
@@ -85,7 +86,10 @@ public record ClassicMember(
     return with(given, isNew, joinWaiter, syncWaiter);
   }
 
-  /** The member once it is part of a generation, and no longer new. */
+  /**
+   * Returns the member after its join has completed: it is no longer new, and has no waiting
+   * JoinGroup request.
+   */
   public ClassicMember joined() {
     return with(assignment, false, NO_WAITER, syncWaiter);
   }
@@ -106,7 +110,10 @@ public record ClassicMember(
         sync);
   }
 
-  /** The member after a new request to join, perhaps under another id. No command waits yet. */
+  /**
+   * Returns the member updated from a new JoinGroup request, possibly with a new member ID. It
+   * keeps its assignment, and has no waiting requests.
+   */
   public ClassicMember rejoining(Newcomer as) {
     return new ClassicMember(
         as.id(),

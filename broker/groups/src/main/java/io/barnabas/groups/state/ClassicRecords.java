@@ -27,7 +27,7 @@ public final class ClassicRecords {
 
   private ClassicRecords() {}
 
-  /** The record of a group that is empty or stable. */
+  /** Builds the GroupMetadata record of a classic group, which must be empty or stable. */
   static CoordinatorRecord of(ClassicGroup group) {
     FieldWriter out =
         new FieldWriter()

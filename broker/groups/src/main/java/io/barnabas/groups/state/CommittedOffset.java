@@ -5,14 +5,14 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A group's committed offset for a partition.
- *
- * @param offset the next one to read
- * @param leaderEpoch of the last record that was read, -1 if that was not said
- * @param metadata the client's own
- * @param committedMs when, by the wall clock
- * @param expiresMs when it is to be forgotten, if the client said so
- * @param topicId zero if it is not known
+ * A group's committed offset for one partition.
+ * @param offset the offset of the next record to read
+ * @param leaderEpoch the leader epoch of the last record read, or -1 if the client sent none
+ * @param metadata the client's metadata string
+ * @param committedMs the wall-clock time of the commit
+ * @param expiresMs the wall-clock time at which the offset expires, if the client set a retention
+ * time
+ * @param topicId the topic's ID, or the zero UUID if unknown
  */
 public record CommittedOffset(
     long offset,

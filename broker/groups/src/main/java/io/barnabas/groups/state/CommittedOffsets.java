@@ -12,23 +12,27 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The committed offsets of a partition's groups. Immutable, and cheap to change. The offsets of one
- * topic are found without a look at other topics.
- *
- * @param byGroup by group, topic and number of the partition; no map in it is empty
- * @param counts how many offsets each group has of a topic, by the topics that they were committed
- *     for
- * @param bytes an upper estimate of the heap that they take
+ * The committed offsets of all groups in one partition of {@code __consumer_offsets}, indexed by
+ * group and by topic. Immutable, with cheap updates.
+ * @param byGroup the offsets by group, topic name and partition number; no nested map is empty
+ * @param counts the number of offsets by topic (name and ID) and group
+ * @param bytes an upper estimate of their heap use
  */
 public record CommittedOffsets(
     PMap<String, PMap<String, PMap<Integer, CommittedOffset>>> byGroup,
     PMap<NamedTopic, PMap<String, Integer>> counts,
     long bytes)
     implements OffsetsSnapshot {
-  /** An offset with its entry in a map, without its metadata. */
+  /**
+   * The estimated heap use of one committed offset and its map entry, excluding its metadata
+   * string.
+   */
   private static final int OFFSET_BYTES = 200;
 
-  /** The entries and maps for a group's offsets of one topic, without their keys. */
+  /**
+   * The estimated heap use of the maps that hold one group's offsets for one topic, excluding the
+   * names.
+   */
   private static final int TOPIC_BYTES = 600;
 
   static final CommittedOffsets NONE =
@@ -106,7 +110,10 @@ public record CommittedOffsets(
     return OFFSET_BYTES + bytesOf(offset.metadata());
   }
 
-  /** Each of the two maps may have its own copy of both names. */
+  /**
+   * Estimates the heap bytes of the map entries for one group and topic. The names count twice,
+   * because each of the two indexes may have its own copy.
+   */
   private static long ofTopic(String group, String topic) {
     return TOPIC_BYTES + 2 * (bytesOf(group) + bytesOf(topic));
   }

@@ -37,9 +37,8 @@ public final class EventRecorder {
   }
 
   /**
-   * All members of a classic group have to rejoin.
-   *
-   * @param goesOn whether the last rebalance was not complete, so that this one prolongs it
+   * Records that a classic group has started a rebalance.
+   * @param goesOn whether the previous rebalance was incomplete, so that this one extends it
    */
   public void rebalanceStarted(int oldGeneration, boolean goesOn, GroupTrigger trigger) {
     add(rebalancing(goesOn), Kind.REBALANCE_STARTED, oldGeneration, trigger, 0, List.of());
@@ -55,19 +54,24 @@ public final class EventRecorder {
         : history().rebalancing(OptionalLong.of(step.nowMs()));
   }
 
-  /** A member was removed or replaced, and starts no rebalance of its own. */
+  /** Records that a member was removed or replaced without starting a new rebalance. */
   public void memberChanged(int generation, GroupTrigger trigger) {
     add(history(), Kind.MEMBER_CHANGED, generation, trigger, 0, List.of());
   }
 
-  /** Notes the member that the running rebalance had to wait for until now. */
+  /**
+   * Remembers the member that the current rebalance last waited for, which is named when the
+   * rebalance completes.
+   */
   public void waitedFor(MemberName member) {
     if (isRebalancing()) {
       step.keep(group, history().waitingFor(member));
     }
   }
 
-  /** Ends the running rebalance. */
+  /**
+   * Records that the current rebalance has completed, with its duration and the number of members.
+   */
   public void stabilized(int generation, int members) {
     GroupHistory history = history();
     long tookMs = Math.max(0, step.nowMs() - history.rebalanceSinceMs().orElse(step.nowMs()));
@@ -86,7 +90,10 @@ public final class EventRecorder {
         List.of());
   }
 
-  /** Does nothing if no offset changed. */
+  /**
+   * Records that committed offsets were reset, deleted or expired. Does nothing if the list is
+   * empty.
+   */
   public void offsetsChanged(GroupTrigger trigger, List<GroupEvent.Offset> offsets) {
     if (!offsets.isEmpty()) {
       List<GroupEvent.Offset> named = offsets.stream().limit(MAX_NAMED_OFFSETS).toList();
@@ -118,7 +125,7 @@ public final class EventRecorder {
     step.log(() -> event.message(group));
   }
 
-  /** The group was deleted. */
+  /** Deletes the group's history, because the group was deleted. */
   public void forget() {
     if (step.state().histories().byGroup().containsKey(group)) {
       step.store(group, GroupHistory.NONE);
@@ -126,8 +133,8 @@ public final class EventRecorder {
   }
 
   /**
-   * The group no longer exists. Only the last expiry of its offsets stays for a while: it explains
-   * to a consumer that comes back why it has lost its position.
+   * Deletes the history of a group that no longer exists, except for a recent expiry of its
+   * offsets. That event explains to a returning consumer why it lost its position.
    */
   public void forgetAllButExpiry() {
     List<GroupEvent> events = history().events();

@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group of one of the protocols by which members share out work. Immutable. Offsets, expiry and
- * listings know groups only through this interface.
+ * An immutable group of any type: classic, consumer, streams or share. The code for offsets, expiry
+ * and listing uses groups only through this interface.
  */
 public interface Group {
   String id();
@@ -21,7 +21,10 @@ public interface Group {
 
   String stateText();
 
-  /** The members' protocol type; empty if the group has never had members. */
+  /**
+   * Returns the group's protocol type, such as "consumer", or an empty string for a classic group
+   * that never had members.
+   */
   String purpose();
 
   Map<String, ?> members();
@@ -42,13 +45,19 @@ public interface Group {
     return Stream.empty();
   }
 
-  /** The topics that the members read; empty if they are not known. */
+  /**
+   * Returns the names of the topics that the members subscribe to, or empty if the coordinator
+   * cannot tell.
+   */
   Optional<Set<String>> subscribedTopics();
 
-  /** The error of a member's commit for each partition, or NONE. */
+  /**
+   * Checks the member that commits offsets, and returns a function that gives each partition's
+   * error, or NONE if the commit is allowed.
+   */
   Function<TopicIdPartition, Errors> checkCommit(GroupStep step, GroupCommand.Commit command);
 
-  /** The error for a member that fetches offsets, or NONE. */
+  /** Checks the member ID and epoch of an OffsetFetch request, and returns the error or NONE. */
   Errors checkFetch(Optional<String> memberId, int memberEpoch);
 
   /** An upper estimate of the heap that the group's content takes. */

@@ -18,13 +18,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Upper estimates of the heap that groups take. Offsets keep their own sums. */
 public final class GroupBytes {
-  /** A group or a member with its empty collections, its entries in maps, and its timers. */
+  /**
+   * The estimated heap use of a group or a member with its empty collections, map entries and
+   * timers.
+   */
   private static final int OWNER_BYTES = 800;
 
-  /** An element of a map or a set, without its text. */
+  /** The estimated heap use of one entry of a map or set, excluding its strings. */
   private static final int ENTRY_BYTES = 64;
 
-  /** Keys of maps and of timers come from different requests, so each is a copy. */
+  /**
+   * How many copies of a group or member ID are assumed in the heap, because the keys of maps and
+   * timers come from different requests.
+   */
   private static final int COPIES_OF_ID = 3;
 
   private GroupBytes() {}
@@ -35,7 +41,10 @@ public final class GroupBytes {
         + state.groups().values().stream().mapToLong(GroupBytes::of).sum();
   }
 
-  /** One group, without its history. Visits each of its members and offsets. */
+  /**
+   * Estimates the heap bytes of one group and its offsets, without its history. The cost is linear
+   * in its members and offsets.
+   */
   public static long of(GroupsState state, String id) {
     Group group = state.groups().get(id);
     return state.offsets().bytesOfGroup(id)
@@ -43,7 +52,10 @@ public final class GroupBytes {
         + (group == null ? 0 : of(group));
   }
 
-  /** The requests that wait for other members after their decision; zero for all others. */
+  /**
+   * Estimates the heap bytes that a JoinGroup or SyncGroup request retains while it waits for other
+   * members. Returns 0 for other commands.
+   */
   public static long inBacklog(GroupCommand command) {
     return switch (command) {
       case GroupCommand.Join join -> ofRequest(join.request()) + bytesOf(join.client().id());
@@ -80,7 +92,11 @@ public final class GroupBytes {
     return Stream.of(fields).filter(Objects::nonNull).mapToLong(HeapShare::bytesOf).sum();
   }
 
-  /** A member may always leave, although the group then may need more for its new assignment. */
+  /**
+   * Returns by how much a command has grown its group's heap use, so that the coordinator can
+   * refuse it at the limit. Leaving never counts as growth, even if the new assignment needs more
+   * heap.
+   */
   public static HeapGrowth growth(GroupCommand command, GroupsState before, GroupsState after) {
     return switch (command) {
       case GroupCommand.Join join -> growth(join.request().groupId(), before, after);

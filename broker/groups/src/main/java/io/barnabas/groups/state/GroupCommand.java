@@ -20,17 +20,17 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 
 /**
- * The commands for a partition's groups. Requests are as clients send them, with topics by name,
- * and must not be changed any more. The response to a command is the client's response.
+ * A command for the state machine of a {@code __consumer_offsets} partition. Most wrap a client's
+ * request, which must not be modified afterwards, and yield the client's response.
  */
 public sealed interface GroupCommand {
   /**
-   * Joins a group; returns a JoinGroupResponseData when all have joined.
-   *
-   * @param needsKnownId whether a newcomer has to come back with the id that it is given
-   * @param takesAssignmentAsItIs whether the client knows that a leader need not assign anew
-   * @param uniquePart of the id of a newcomer
-   * @param image of the cluster, with the topics that consumers read
+   * The command for a JoinGroup request. It yields a JoinGroupResponseData when the join phase
+   * completes.
+   * @param needsKnownId whether a new member must first get its ID with MEMBER_ID_REQUIRED
+   * @param takesAssignmentAsItIs whether the client supports SkipAssignment
+   * @param uniquePart the random suffix for a new member's ID
+   * @param image the metadata image in which to look up subscribed topics
    */
   record Join(
       JoinGroupRequestData request,
@@ -42,14 +42,14 @@ public sealed interface GroupCommand {
       implements GroupCommand {}
 
   /**
-   * Joins a group of the consumer protocol, reports to it or leaves it; returns a
+   * The command for a ConsumerGroupHeartbeat request. It yields a
    * ConsumerGroupHeartbeatResponseData.
-   *
-   * @param version of the request
-   * @param uniquePart the id of a newcomer that brings none
-   * @param image of the cluster, with the topics that consumers read
-   * @param matches the topics that its regular expression matches there, if they were searched
-   * @param isVisible whether the client may know of a topic, by its name
+   * @param version the version of the request
+   * @param uniquePart the ID for a new member that sends none
+   * @param image the metadata image in which to look up subscribed topics
+   * @param matches the topics that the member's regular expression matches, if they were searched
+   * in advance
+   * @param isVisible tests whether the client may describe a topic name
    */
   record ConsumerHeartbeat(
       ConsumerGroupHeartbeatRequestData request,
@@ -62,10 +62,9 @@ public sealed interface GroupCommand {
       implements GroupCommand {}
 
   /**
-   * Joins a streams group, reports to it or leaves it; returns a {@link StreamsResult}.
-   *
-   * @param request has passed {@link StreamsChecks#check}
-   * @param topology that of the request, if it has one
+   * The command for a StreamsGroupHeartbeat request. It yields a {@link StreamsResult}.
+   * @param request a request that has passed {@link StreamsChecks#check}
+   * @param topology the request's parsed topology, if it has one
    */
   record StreamsHeartbeat(
       StreamsGroupHeartbeatRequestData request, Optional<Topology> topology, Client client)
@@ -76,28 +75,40 @@ public sealed interface GroupCommand {
       String group, String memberId, int topologyEpoch, Bytes description)
       implements GroupCommand {}
 
-  /** A command for the {@code GroupExtension}. */
+  /**
+   * A command that the group coordinator passes on to its {@code GroupExtension}, which implements
+   * share groups.
+   */
   non-sealed interface Extension extends GroupCommand {
-    /** The group whose growth the heap may refuse. */
+    /**
+     * Returns the ID of the group whose heap use this command may increase, so that it can be
+     * refused at the heap limit; empty if it must never be refused.
+     */
     Optional<String> growingGroup();
   }
 
-  /** Brings or fetches assignments; returns a SyncGroupResponseData. */
+  /**
+   * The command for a SyncGroup request, which sends or fetches assignments. It yields a
+   * SyncGroupResponseData.
+   */
   record Sync(SyncGroupRequestData request, ClusterImage image) implements GroupCommand {}
 
-  /** Says that a member lives; returns a HeartbeatResponseData. */
+  /** The command for a classic member's Heartbeat request. It yields a HeartbeatResponseData. */
   record Heartbeat(HeartbeatRequestData request) implements GroupCommand {}
 
-  /** Takes members out; returns a LeaveGroupResponseData. */
+  /**
+   * The command for a LeaveGroup request, which removes members. It yields a
+   * LeaveGroupResponseData.
+   */
   record Leave(LeaveGroupRequestData request) implements GroupCommand {}
 
   /**
-   * Commits offsets; returns an OffsetCommitResponseData.
-   *
-   * @param request with the names and the ids of topics, also if the client sent only one of them
-   * @param version of the request; for a commit in a transaction, the version with the same errors
-   * @param transaction in which the offsets are committed, if they are in one
-   * @param outsider the sender, if it names no member and commits outside a transaction
+   * The command to commit offsets. It yields an OffsetCommitResponseData.
+   * @param request the request, with both the name and the ID of each topic filled in
+   * @param version the OffsetCommit version; for a transactional commit, the version with the same
+   * error codes
+   * @param transaction the transaction, if the commit is transactional
+   * @param outsider the client, if it is not a member and the commit is not transactional
    */
   record Commit(
       OffsetCommitRequestData request,
@@ -110,7 +121,10 @@ public sealed interface GroupCommand {
       this(request, version, transaction, Optional.empty());
     }
 
-    /** False for an administrator, and for a consumer that assigns its partitions itself. */
+    /**
+     * Returns whether the commit has a member ID, instance ID or generation. That is false for
+     * admin clients and for consumers that assign their own partitions.
+     */
     public boolean namesMember() {
       return request.generationIdOrMemberEpoch() >= 0
           || !request.memberId().isEmpty()
@@ -118,10 +132,10 @@ public sealed interface GroupCommand {
     }
   }
 
-  /** Forgets some offsets; returns an OffsetDeleteResponseData. */
+  /** The command for an OffsetDelete request. It yields an OffsetDeleteResponseData. */
   record DeleteOffsets(OffsetDeleteRequestData request, Client client) implements GroupCommand {}
 
-  /** Forgets a group; returns the {@code Errors}. */
+  /** The command to delete a group. It yields an {@code Errors} value. */
   record DeleteGroup(String group) implements GroupCommand {}
 
   /**
@@ -131,14 +145,20 @@ public sealed interface GroupCommand {
    * @param host its address, as Kafka shows it: {@code /10.0.0.1}
    */
   record Client(String id, String host) {
-    /** A consumer that assigns its own partitions commits as a tool does. Only its id differs. */
+    /**
+     * Returns whether the client ID is that of an admin tool. Nothing else distinguishes a tool's
+     * commit from that of a consumer that assigns its own partitions.
+     */
     public boolean isAdmin() {
       return id.startsWith("adminclient-")
           || id.equals("barnabas-cli")
           || id.startsWith("barnabas-console@");
     }
 
-    /** Names a client that is no member. */
+    /**
+     * Returns the name under which this client, which is not a group member, appears in a group's
+     * history.
+     */
     public MemberName name() {
       return GroupTrigger.name("", id, host);
     }

@@ -24,9 +24,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
-/** A decision while it is being made. For one thread; ends with {@link #decision}. */
+/**
+ * Collects the state changes, records, responses and timers of one decision of the group state
+ * machine. It is used by one thread, and finished with {@link #decision}.
+ */
 public final class GroupStep {
-  /** Few enough for a topic that takes small batches only; all else waits for the next turn. */
+  /**
+   * The size limit for the records of background work, such as expiry, in one step. It is small
+   * enough for a topic with a low batch size limit.
+   */
   private static final long MAX_UNASKED_BYTES = 16 * 1024;
 
   private final long nowMs;
@@ -34,7 +40,10 @@ public final class GroupStep {
   private final List<Effect<GroupTimer>> effects = new ArrayList<>();
   private Optional<OpenTransaction> transaction = Optional.empty();
 
-  /** A history has one record in a step, however many events the step adds. */
+  /**
+   * The history record to append for each changed group. There is only one per group, however many
+   * events the step adds.
+   */
   private Map<String, CoordinatorRecord> histories = Map.of();
 
   private GroupsState state;
@@ -53,7 +62,10 @@ public final class GroupStep {
     return state;
   }
 
-  /** Whether work that no client asked for must go on in the next batch. */
+  /**
+   * Returns whether the step has so many record bytes that background work, such as expiry, must
+   * continue in a later batch.
+   */
   public boolean isFull() {
     return bytes >= MAX_UNASKED_BYTES;
   }
@@ -71,18 +83,27 @@ public final class GroupStep {
     return new CoordinatorDecision<>(all, transaction, state, effects);
   }
 
-  /** Ends the step with the response to a heartbeat, or with its refusal. */
+  /**
+   * Runs a heartbeat's logic and returns the decision with its response. If the logic throws an
+   * ApiException, all changes are discarded and the response is the refusal.
+   */
   public CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
       long waiter, Supplier<Object> decide, Function<ApiException, Object> refusal) {
     return refusable(waiter, () -> respond(waiter, decide.get()), refusal);
   }
 
-  /** Ends the step with a change whose refusal returns the {@code Errors}. */
+  /**
+   * Runs a change and returns the decision. If the change throws an ApiException, it is discarded
+   * and the response is the matching {@code Errors} value.
+   */
   public CoordinatorDecision<GroupsState, GroupTimer> change(long waiter, Runnable decide) {
     return refusable(waiter, decide, Errors::forException);
   }
 
-  /** A refused command changes nothing. */
+  /**
+   * Runs a command's logic and returns the decision. If the logic throws an ApiException, returns a
+   * decision that changes nothing and responds with the refusal.
+   */
   private CoordinatorDecision<GroupsState, GroupTimer> refusable(
       long waiter, Runnable decide, Function<ApiException, Object> refusal) {
     GroupsState before = state;
@@ -96,7 +117,10 @@ public final class GroupStep {
     }
   }
 
-  /** Records the events of a group. Not for a step in a transaction. */
+  /**
+   * Returns the recorder that adds events to a group's history. It must not be used in a step with
+   * transactional records.
+   */
   public EventRecorder history(String group) {
     return new EventRecorder(this, group);
   }
@@ -119,7 +143,10 @@ public final class GroupStep {
     effects.add(new Effect.Log<>(GroupHistory.class, line));
   }
 
-  /** Keeps a change that need not outlast the leadership. */
+  /**
+   * Updates the group in memory without writing a record, so the change is lost when the
+   * coordinator changes.
+   */
   public void keep(Group group) {
     state = state.with(group);
   }
@@ -145,7 +172,9 @@ public final class GroupStep {
     add(record);
   }
 
-  /** Forgets a group for good; its offsets stay. */
+  /**
+   * Deletes a group with tombstones and cancels its rebalance timers. Its committed offsets remain.
+   */
   public void forget(String group) {
     Group known = state.groups().get(group);
     if (known != null) {
@@ -158,9 +187,8 @@ public final class GroupStep {
   }
 
   /**
-   * Keeps an offset for good.
-   *
-   * @param release the level of {@code barnabas.version}
+   * Stores a committed offset in the state and appends its record.
+   * @param release the level of {@code barnabas.version}, which determines the record format
    */
   public void store(String group, TopicPartition partition, CommittedOffset offset, short release) {
     CoordinatorRecord record = OffsetRecords.of(group, partition, offset, release);
@@ -190,7 +218,10 @@ public final class GroupStep {
     add(record);
   }
 
-  /** Keeps an offset for good as it is, in a new record that the same nodes can read. */
+  /**
+   * Appends a new record for an existing committed offset, in the oldest format that can hold it,
+   * so that the same nodes can read it.
+   */
   public void storeAgain(String group, TopicPartition partition, CommittedOffset offset) {
     store(group, partition, offset, OffsetRecords.release(offset));
   }
@@ -200,12 +231,12 @@ public final class GroupStep {
     add(OffsetRecords.gone(group, partition));
   }
 
-  /** Notes the topics whose offsets are still to be forgotten. */
+  /** Sets, in memory only, the deleted topics whose offsets remain to be deleted. */
   public void keepDeleted(PSet<NamedTopic> topics) {
     state = state.withDeleted(topics);
   }
 
-  /** Keeps in mind how deleted topics were called that consumers have not given up. */
+  /** Sets, in memory only, the names of deleted topics whose partitions consumers still hold. */
   public void keepHeldNames(PMap<Uuid, String> names) {
     state = state.withHeldNames(names);
   }
@@ -214,14 +245,14 @@ public final class GroupStep {
     effects.add(new Effect.Response<>(waiter, response));
   }
 
-  /** Responds to a member that joins, if it waits. */
+  /** Fails the member's waiting JoinGroup request with the error, if it has one. */
   public void refuseJoin(ClassicMember member, String memberId, Errors error) {
     if (member.awaitsJoin()) {
       respond(member.joinWaiter(), refusedJoin(memberId, error));
     }
   }
 
-  /** Responds to a member that waits for its assignment, if it does. */
+  /** Fails the member's waiting SyncGroup request with the error, if it has one. */
   public void refuseSync(ClassicMember member, Errors error) {
     if (member.awaitsSync()) {
       respond(member.syncWaiter(), new SyncGroupResponseData().setErrorCode(error.code()));
@@ -238,7 +269,7 @@ public final class GroupStep {
         .setLeader("");
   }
 
-  /** Sets a timer, in place of the same one. */
+  /** Starts a timer, or restarts it if it is already running. */
   public void timer(GroupTimer timer, long delayMs) {
     effects.add(new Effect.SetTimer<>(timer, delayMs));
   }
@@ -252,14 +283,16 @@ public final class GroupStep {
     effects.add(new Effect.CancelTimer<>(timer));
   }
 
-  /** Cancels the deadlines that a member has in a rebalance by epochs. Its session goes on. */
+  /**
+   * Cancels a member's timers for revoking, rejoining and syncing. Its session timer keeps running.
+   */
   public void cancelDeadlines(String group, String member) {
     cancel(new GroupTimer.Revoke(group, member));
     cancel(new GroupTimer.Rejoin(group, member));
     cancel(new GroupTimer.Resync(group, member));
   }
 
-  /** A member has been heard of, and may be silent for as long as it said from now on. */
+  /** Restarts a classic member's session timer. */
   public void heard(ClassicGroup group, ClassicMember member) {
     timer(new GroupTimer.Session(group.id(), member.id()), member.sessionTimeoutMs());
   }

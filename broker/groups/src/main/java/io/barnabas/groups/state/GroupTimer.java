@@ -2,42 +2,46 @@ package io.barnabas.groups.state;
 
 import org.apache.kafka.common.Uuid;
 
-/** The timers of groups. */
+/** Identifies a timer of the group state machine. Equal values denote the same timer. */
 public sealed interface GroupTimer {
-  /** How long a member may be silent, or a newcomer that was given an id. */
+  /** The session timeout of a member, or of a pending member that was given an ID. */
   record Session(String group, String member) implements GroupTimer {}
 
-  /** How long the members of a group may take to join again. */
+  /** The rebalance timeout within which a classic group's members must rejoin. */
   record Join(String group) implements GroupTimer {}
 
-  /** How long a group waits for newcomers before its first generation. */
+  /**
+   * The initial rebalance delay, in which a formerly empty classic group waits for more members.
+   */
   record Gather(String group) implements GroupTimer {}
 
-  /** How long the members of a group may take to ask for their assignments. */
+  /** The timeout within which a classic group's members must send SyncGroup. */
   record Sync(String group) implements GroupTimer {}
 
-  /** How long a member of a consumer or streams group may take to give up its work. */
+  /**
+   * The timeout within which a member of a consumer or streams group must revoke partitions or
+   * tasks.
+   */
   record Revoke(String group, String member) implements GroupTimer {}
 
-  /** How long a classic member of a consumer group may take to join again. */
+  /** The timeout within which a classic member of a consumer group must rejoin. */
   record Rejoin(String group, String member) implements GroupTimer {}
 
-  /** How long a classic member of a consumer group may take to ask for its assignment. */
+  /** The timeout within which a classic member of a consumer group must send SyncGroup. */
   record Resync(String group, String member) implements GroupTimer {}
 
-  /** When to go on forgetting the offsets of deleted topics. */
+  /** The timer that deletes the next batch of offsets of deleted topics. */
   record Forget() implements GroupTimer {}
 
   /**
-   * When to go on giving the topic's id to offsets that were committed without one.
-   *
-   * @param release the level of {@code barnabas.version} for which they are written
+   * The timer that adds a topic's ID to the next batch of offsets stored without one.
+   * @param release the level of {@code barnabas.version}, which determines the record format
    */
   record Adopt(String topic, Uuid id, short release) implements GroupTimer {}
 
   /** A timer of the {@code GroupExtension}. */
   non-sealed interface Extension extends GroupTimer {}
 
-  /** When to look for expired offsets and groups. */
+  /** The timer for the periodic deletion of expired offsets and groups. */
   record Expiry() implements GroupTimer {}
 }

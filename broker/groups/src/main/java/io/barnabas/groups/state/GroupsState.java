@@ -15,13 +15,13 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * All groups of a partition. Immutable, and cheap to change.
- *
+ * The state of all groups and offsets in one partition of {@code __consumer_offsets}. Immutable,
+ * with cheap updates.
  * @param groups the groups that have or had members
  * @param pending the offsets of open transactions
- * @param deleted the topics whose offsets are still to be forgotten; not in the records
- * @param heldNames the names of deleted topics that consumers have not given up, by id; not in the
- *     records
+ * @param deleted the deleted topics whose offsets remain to be deleted; kept only in memory
+ * @param heldNames the names of deleted topics whose partitions consumers still hold, by topic ID;
+ * kept only in memory
  */
 public record GroupsState(
     PMap<String, Group> groups,
@@ -44,7 +44,10 @@ public record GroupsState(
           GroupHistories.NONE,
           Optional.empty());
 
-  /** A group that has members, had some, or has offsets. */
+  /**
+   * Returns the group with this ID, if it exists. A group that only has offsets is returned as an
+   * empty classic group.
+   */
   public Optional<Group> group(String id) {
     Group known = groups.get(id);
     if (known == null && (offsets.groups().contains(id) || pending.groups().contains(id))) {
@@ -80,7 +83,10 @@ public record GroupsState(
         groups.minus(group), offsets, pending, deleted, heldNames, histories, extension);
   }
 
-  /** An offset that counts at once, in place of all earlier ones. */
+  /**
+   * Returns the state with a non-transactional offset commit applied. It supersedes the partition's
+   * earlier offsets, including those of open transactions.
+   */
   public GroupsState with(String group, TopicPartition partition, CommittedOffset offset) {
     return new GroupsState(
         groups,
@@ -92,7 +98,7 @@ public record GroupsState(
         extension);
   }
 
-  /** No offset any more, in a transaction or not. */
+  /** Returns the state without the group's committed and pending offsets for the partition. */
   public GroupsState without(String group, TopicPartition partition) {
     return new GroupsState(
         groups,
@@ -104,7 +110,10 @@ public record GroupsState(
         extension);
   }
 
-  /** An offset that counts if the transaction commits. */
+  /**
+   * Returns the state with a pending offset, which takes effect if the producer's transaction
+   * commits.
+   */
   public GroupsState withPending(
       String group, TopicPartition partition, CommittedOffset offset, long producerId) {
     return new GroupsState(
@@ -117,7 +126,10 @@ public record GroupsState(
         extension);
   }
 
-  /** The state after the end of a producer's transaction. */
+  /**
+   * Returns the state after a producer's transaction ends: its pending offsets become committed
+   * offsets on commit, and are dropped on abort.
+   */
   public GroupsState ended(long producerId, boolean commits) {
     CommittedOffsets committed = offsets;
     PendingOffsets left = pending;

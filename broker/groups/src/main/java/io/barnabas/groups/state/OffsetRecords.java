@@ -11,12 +11,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Committed offsets as records, in Kafka's format OffsetCommitValue.
- *
- * <p>Versions 0 to 4 are read, and 4 is written. An offset with a time of its own to be forgotten
- * has that in a tagged field, which Kafka and the first release of Barnabas read past. Both write
- * version 1 for it, which has no place for the topic's id; so does this release as long as nodes of
- * the first one may have to read it.
+ * Encodes and decodes committed offsets in Kafka's OffsetCommitValue format.
+ * <p>Versions 0 to 4 are read, and version 4 is written, with a client-specified expiry time in a
+ * tagged field that Kafka and the first release of Barnabas ignore. Those two write version 1 for
+ * such an offset, which has no topic ID. So does this release while the feature level allows nodes
+ * of the first release.
  */
 public final class OffsetRecords {
   private static final int WITH_EXPIRY = 1;
@@ -25,10 +24,12 @@ public final class OffsetRecords {
   private static final int TOPIC_ID_TAG = 0;
   private static final int UUID_BYTES = 16;
 
-  /** When the offset is to be forgotten. */
+  /** The tag of the field that holds an offset's expiry time. */
   private static final int EXPIRY_TAG = 10_000;
 
-  /** The level of {@code barnabas.version} whose nodes know the tag. */
+  /**
+   * The lowest level of {@code barnabas.version} at which all nodes read the tagged expiry time.
+   */
   private static final short FIRST_WITH_EXPIRY_TAG = 1;
 
   private static final int NO_EPOCH = -1;
@@ -37,9 +38,9 @@ public final class OffsetRecords {
   private OffsetRecords() {}
 
   /**
-   * The record of an offset.
-   *
-   * @param release the level of {@code barnabas.version}: its nodes know all that the record says
+   * Builds the record for a committed offset.
+   * @param release the level of {@code barnabas.version}, which selects a format that all nodes can
+   * read completely
    */
   public static CoordinatorRecord of(
       String group, TopicPartition partition, CommittedOffset offset, short release) {
@@ -51,7 +52,10 @@ public final class OffsetRecords {
         new RecordKey.OfOffset(group, partition).encode(), Optional.of(value.written()));
   }
 
-  /** The lowest level of {@code barnabas.version} whose nodes know all of an offset. */
+  /**
+   * Returns the lowest level of {@code barnabas.version} whose record format can hold all fields of
+   * the offset.
+   */
   static short release(CommittedOffset offset) {
     boolean fitsVersion1 =
         offset.topicId().equals(Uuid.ZERO_UUID) && offset.leaderEpoch() == NO_EPOCH;

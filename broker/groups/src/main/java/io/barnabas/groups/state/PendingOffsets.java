@@ -18,21 +18,19 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * Offsets that were committed in open transactions. They count when their transaction commits,
- * unless a later record in the log has an offset for the same partition: compaction would keep only
- * that one. Immutable.
- *
- * @param byGroup by group, partition, and the producer of the transaction; no map in it is empty
- * @param byProducer the partitions of each producer; no set in it is empty
- * @param added how many offsets were added until now
- * @param bytes an upper estimate of the heap that they take
+ * The offsets written in open transactions. Each takes effect when its transaction commits, unless
+ * a later record has the same key, because compaction would keep only the later one. Immutable.
+ * @param byGroup the offsets by group, partition and producer ID; no nested map is empty
+ * @param byProducer the groups and partitions for which each producer has offsets; no set is empty
+ * @param added the number of offsets added so far, which orders them as in the log
+ * @param bytes an upper estimate of their heap use
  */
 public record PendingOffsets(
     PMap<String, PMap<TopicPartition, PMap<Long, Pending>>> byGroup,
     PMap<Long, PSet<Place>> byProducer,
     long added,
     long bytes) {
-  /** An offset with its entries in all maps, without its texts. */
+  /** The estimated heap use of one pending offset and its map entries, excluding strings. */
   private static final int OFFSET_BYTES = 700;
 
   static final PendingOffsets NONE =
@@ -41,24 +39,26 @@ public record PendingOffsets(
   public record Place(String group, TopicPartition partition) {}
 
   /**
-   * An offset that waits for the end of its transaction.
-   *
-   * @param number grows in the order of the log
-   * @param offset empty once a later record has one for the same partition
+   * An offset in an open transaction.
+   * @param number a sequence number that rises in log order
+   * @param offset the offset, or empty once a later record with the same key has superseded it
    */
   record Pending(long number, Optional<CommittedOffset> offset) {}
 
-  /** The groups that have such offsets. */
+  /** Returns the IDs of the groups that have offsets in open transactions. */
   Set<String> groups() {
     return byGroup.keySet();
   }
 
-  /** The partitions for which a group has such offsets. */
+  /** Returns the partitions for which the group has offsets in open transactions. */
   public Set<TopicPartition> of(String group) {
     return at(group).keySet();
   }
 
-  /** When the oldest of a partition's offsets was committed. */
+  /**
+   * Returns the wall-clock time of the group's oldest pending offset for the partition, or empty if
+   * there is none.
+   */
   public OptionalLong sinceMs(String group, TopicPartition partition) {
     return at(new Place(group, partition)).values().stream()
         .flatMap(pending -> pending.offset().stream())
@@ -84,13 +84,16 @@ public record PendingOffsets(
     return Objects.requireNonNullElse(byProducer.get(producerId), HashTreePSet.empty());
   }
 
-  /** The offset that begins to count if a producer's transaction commits. */
+  /**
+   * Returns the producer's pending offset for a group and partition, unless it has none or a later
+   * record has superseded it.
+   */
   Optional<Pending> find(long producerId, Place place) {
     return Optional.ofNullable(at(place).get(producerId))
         .filter(pending -> pending.offset().isPresent());
   }
 
-  /** The topics of all offsets that may begin to count. */
+  /** Returns the topics of all pending offsets that have not been superseded. */
   public Set<NamedTopic> topics() {
     Set<NamedTopic> topics = new HashSet<>();
     byProducer.forEach((producerId, places) ->
@@ -98,7 +101,7 @@ public record PendingOffsets(
     return topics;
   }
 
-  /** The partitions of a topic for which offsets may begin to count. */
+  /** Returns the groups and partitions that have a pending, not superseded offset for the topic. */
   public List<Place> of(NamedTopic topic) {
     return byProducer.entrySet().stream()
         .flatMap(producer ->
@@ -108,7 +111,10 @@ public record PendingOffsets(
         .toList();
   }
 
-  /** The topics of all offsets that may begin to count there. They have the same name. */
+  /**
+   * Returns the topics of the pending, not superseded offsets of one group and partition. They
+   * share a name, but may differ in ID if the topic was recreated.
+   */
   public List<NamedTopic> topics(Place place) {
     return at(place).keySet().stream()
         .flatMap(producerId -> topic(producerId, place).stream())
@@ -133,7 +139,10 @@ public record PendingOffsets(
         bytes + ofOffset(place, pending) - ofOffset(place, at(place).get(producerId)));
   }
 
-  /** Notes that a newer record replaces the pending offsets of this place with lower numbers. */
+  /**
+   * Returns a copy in which the pending offsets of a group and partition with a sequence number
+   * below the given one are marked as superseded.
+   */
   PendingOffsets overwritten(Place place, long below) {
     PMap<Long, Pending> changed = at(place);
     long freedBytes = 0;
@@ -149,7 +158,10 @@ public record PendingOffsets(
         : new PendingOffsets(put(place, changed), byProducer, added, bytes - freedBytes);
   }
 
-  /** A record says that there is no offset any more. */
+  /**
+   * Returns a copy without any producer's pending offset for the group and partition, as after a
+   * tombstone.
+   */
   PendingOffsets without(Place place) {
     PendingOffsets left = this;
     for (long producerId : at(place).keySet()) {

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 
 /**
- * The names of an image's topics that a regular expression matches, found out before a command is
- * decided: with many names it takes a while, for which other groups are not to wait.
+ * The topic names that a subscription's regular expression matches. They are found before the
+ * heartbeat reaches the coordinator, so that a long search does not delay other groups.
  */
 public record RegexMatches(String regex, Set<String> topics) {
   /** The name that error messages have for the regular expression of a request. */
@@ -22,14 +22,17 @@ public record RegexMatches(String regex, Set<String> topics) {
     topics = Set.copyOf(topics);
   }
 
-  /** The matches that a client may know of. */
+  /** Returns the matches restricted to the topics that the client may describe. */
   public RegexMatches visible(Predicate<String> isVisible) {
     return topics.stream().allMatch(isVisible)
         ? this
         : new RegexMatches(regex, topics.stream().filter(isVisible).collect(Collectors.toSet()));
   }
 
-  /** Compares all topic names. Empty for an invalid expression, whose command is refused. */
+  /**
+   * Matches the regular expression against all topic names in the image. The result is empty if the
+   * expression is invalid.
+   */
   public static Optional<RegexMatches> of(String regex, ClusterImage image) {
     try {
       Pattern pattern = ClientRegex.compile(FIELD, regex);

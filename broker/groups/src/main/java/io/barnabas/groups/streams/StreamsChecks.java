@@ -19,19 +19,31 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.jspecify.annotations.Nullable;
 
-/** Checks requests of streams groups. Each refusal is an exception with the client's code. */
+/**
+ * Validates the requests of streams groups. A failed check throws the ApiException that corresponds
+ * to the client's error code.
+ */
 public final class StreamsChecks {
-  /** A topology's record must leave space in its batch. */
+  /**
+   * The size limit of a streams heartbeat with a topology, low enough that the topology's record
+   * leaves space in its batch.
+   */
   static final int MAX_JOIN_BYTES = 400 * 1024;
 
-  /** Records and responses repeat these ids. Kafka Streams begins topic names with the group's. */
+  /**
+   * The length limit for the IDs of streams groups and their members, which records and responses
+   * repeat. Kafka Streams also prefixes topic names with the group ID.
+   */
   public static final int MAX_ID_CHARACTERS = 500;
 
   static final int MAX_TAGS = 100;
 
   private StreamsChecks() {}
 
-  /** The size of a heartbeat that has a topology or metadata. */
+  /**
+   * Returns the serialized size of a heartbeat that has a topology or member metadata, and 0 for
+   * any other heartbeat.
+   */
   private static long bytes(StreamsGroupHeartbeatRequestData request) {
     boolean tells =
         request.topology() != null
@@ -55,7 +67,10 @@ public final class StreamsChecks {
         .filter(Objects::nonNull);
   }
 
-  /** Refuses a request that is wrong whatever the group's state. */
+  /**
+   * Validates the fields of a streams heartbeat without regard to the group's state, and throws
+   * InvalidRequestException if they are invalid.
+   */
   public static void check(StreamsGroupHeartbeatRequestData request) {
     checkIds(request.groupId(), request.memberId());
     require(!isBlank(request.instanceId()), "The instance id must not be empty.");
@@ -80,7 +95,10 @@ public final class StreamsChecks {
     }
   }
 
-  /** Refuses a request with more than a group can keep. */
+  /**
+   * Throws InvalidRequestException if a heartbeat's IDs, client tags or topology exceed their size
+   * limits.
+   */
   public static void checkSize(StreamsGroupHeartbeatRequestData request) {
     checkLengths(texts(request));
     require(
@@ -113,7 +131,10 @@ public final class StreamsChecks {
     }
   }
 
-  /** The tasks that a member runs; empty if it does not say so. Warm-up tasks count as standby. */
+  /**
+   * Returns the tasks that a heartbeat reports as running, or empty if it has no task lists.
+   * Warm-up tasks count as standby tasks.
+   */
   static Optional<Set<Task>> owned(StreamsGroupHeartbeatRequestData request) {
     if (request.activeTasks() == null) {
       return Optional.empty();
@@ -135,8 +156,9 @@ public final class StreamsChecks {
   }
 
   /**
-   * Refuses a member in another epoch than its own. A member that has missed a response names the
-   * epoch before, and runs only tasks that it still has.
+   * Throws FencedMemberEpochException unless the request is a join or has the member's epoch. The
+   * previous epoch is accepted if the member runs only tasks that are still assigned to it, since
+   * it may have missed a response.
    */
   static void checkEpoch(StreamsMember member, int said, Optional<Set<Task>> owned) {
     CurrentAssignment<Task> current = member.current();

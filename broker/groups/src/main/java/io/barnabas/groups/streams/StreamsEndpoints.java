@@ -18,14 +18,17 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Endpoin
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TopicPartition;
 
 /**
- * Tells the members of a streams group which process has the state of which partitions, for
- * interactive queries. A member names the "epoch" of the list that it has. Here that is a hash of
- * the list, because a counter would begin again at each new coordinator.
+ * Builds the list of which endpoint hosts which partitions' state in a streams group, for
+ * interactive queries. The list's epoch in the protocol is a hash of its content, because a counter
+ * would restart with each new coordinator.
  */
 final class StreamsEndpoints {
   private StreamsEndpoints() {}
 
-  /** A member's part of the group's hash; 0 if it has no endpoint. */
+  /**
+   * Returns a hash of a member's endpoint and assigned tasks, or 0 if it has no endpoint. The
+   * group's endpoint hash is the sum over its members.
+   */
   static int hash(StreamsMember member) {
     if (member.metadata().endpoint().isEmpty()) {
       return 0;
@@ -36,7 +39,10 @@ final class StreamsEndpoints {
     return (int) fields.hash();
   }
 
-  /** One entry for each endpoint. Older clients would keep only the last of several. */
+  /**
+   * Lists the active and standby partitions of each endpoint in the group. Members with the same
+   * endpoint share one entry, because older clients would keep only the last.
+   */
   static List<EndpointToPartitions> of(StreamsGroup group, Topology topology, ClusterImage image) {
     Map<StreamsMember.Endpoint, TreeSet<Task>> tasks = new LinkedHashMap<>();
     for (StreamsMember member : group.members().values()) {
@@ -63,7 +69,10 @@ final class StreamsEndpoints {
     return entries;
   }
 
-  /** An input topic may have fewer partitions than its subtopology has tasks. */
+  /**
+   * Returns the input partitions of the tasks with the given role. Task numbers beyond an input
+   * topic's partition count are skipped.
+   */
   private static List<TopicPartition> partitions(
       SortedSet<Task> tasks, Task.Role role, Map<String, List<String>> inputs, ClusterImage image) {
     SortedMap<String, TopicPartition> byTopic = new TreeMap<>();

@@ -24,9 +24,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group of Kafka Streams' own protocol (KIP-1071), whose work is tasks. Immutable.
- *
- * @param application empty only while the group's records are being replayed
+ * The immutable state of a Kafka Streams group (KIP-1071), in which the coordinator assigns tasks.
+ * @param application the topology; empty only while the group's records are being replayed
  * @param endpoints a hash of the members' endpoints and their tasks, see {@link StreamsEndpoints}
  */
 public record StreamsGroup(
@@ -40,17 +39,20 @@ public record StreamsGroup(
   /** The type of these groups in requests and responses, and also their protocol type. */
   static final String TYPE = "streams";
 
-  /** Epoch 0 means that a member joins. So members that wait for the first targets have 1. */
+  /**
+   * The epoch of a new streams group. It is 1 because member epoch 0 means joining, and members
+   * that wait for their first assignment need another.
+   */
   private static final int FIRST_EPOCH = 1;
 
-  /** A parsed topology with short names takes so many times the size of its record. */
+  /** How many times more heap a parsed topology with short names needs than its serialized form. */
   private static final int TOPOLOGY_FACTOR = 32;
 
   /**
-   * The group's topology.
-   *
-   * @param serialized the value of its record, without the description
-   * @param description see {@link TopologyDescriptions}
+   * A streams group's topology in parsed and serialized form.
+   * @param serialized the value of the topology's record, without the description
+   * @param description the serialized description of its processors, see {@link
+   * TopologyDescriptions}
    */
   record Application(Topology topology, Bytes serialized, Optional<Bytes> description) {
     Application with(Bytes newDescription) {
@@ -63,26 +65,25 @@ public record StreamsGroup(
   }
 
   /**
-   * The tasks of the group's epoch.
-   *
-   * @param planHash of the tasks, and of the number of their copies
-   * @param isReady whether the cluster had all topics of the topology
+   * Summarizes the set of tasks at the current group epoch, to detect when it changes.
+   * @param planHash the hash of the tasks plus the number of standby replicas
+   * @param isReady whether all topics of the topology existed with the right partition counts
    */
   record Work(long planHash, boolean isReady) {}
 
   /**
-   * The plan of the topology with one image of the cluster.
-   *
-   * @param hash of its tasks
-   * @param inputPartitions the number of partitions in all input topics
+   * The tasks that a topology yields with one version of the metadata image, cached.
+   * @param hash the hash of the tasks
+   * @param inputPartitions the total number of partitions in all input topics
    */
   record Planned(long imageVersion, TopicPlan plan, long hash, int inputPartitions) {}
 
   /**
-   * The part that is in no record. It ends with the leadership, or when no member runs.
-   *
-   * @param gathersSinceMs when the first member joined, until the first targets are made
-   * @param stoppedBy the member that has asked all others to shut down
+   * The part of a streams group's state that is kept only in memory. It is reset when the
+   * coordinator changes or no member is running.
+   * @param gathersSinceMs when the first member joined; present until the first assignment is
+   * computed
+   * @param stoppedBy the member that has requested the shutdown of the whole application
    */
   public record Passing(
       Optional<Planned> planned, Optional<Long> gathersSinceMs, Optional<String> stoppedBy) {
@@ -142,7 +143,11 @@ public record StreamsGroup(
     return bytes;
   }
 
-  /** A member may commit the inputs of a task that it has had since the epoch that it names. */
+  /**
+   * Returns a function that gives each partition's error for a member's offset commit, or NONE. A
+   * member may commit the input partitions of the active tasks that it has held since the epoch in
+   * its request.
+   */
   @Override
   public Function<TopicIdPartition, Errors> checkOwner(
       StreamsMember member, GroupCommand.Commit command, Errors stale) {
@@ -161,7 +166,10 @@ public record StreamsGroup(
     };
   }
 
-  /** Whether all members have left, also if static ones may come back. */
+  /**
+   * Returns whether no member is running: all have left, or are static members that have left
+   * temporarily.
+   */
   boolean isStopped() {
     return members().values().stream().allMatch(each -> each.epoch() == EpochMember.AWAY);
   }
@@ -176,8 +184,9 @@ public record StreamsGroup(
   }
 
   /**
-   * Removes the tasks that a member cannot get yet. An active task runs only once in the group. And
-   * a process has one folder for a task's state, so only one of its members may have the task.
+   * Removes from the wanted set the tasks that the member cannot get yet because other members hold
+   * them. An active task runs only once in the group, and a process has one state directory per
+   * task, so only one of its members may hold the task in any role.
    */
   void removeHeld(StreamsMember asking, Set<Task> wanted) {
     for (StreamsMember other : members().values()) {
@@ -189,7 +198,10 @@ public record StreamsGroup(
     }
   }
 
-  /** Goes through the smaller of the two sets, so that a large group stays quick. */
+  /**
+   * Removes from the wanted set the tasks that conflict with those that one other member holds. It
+   * iterates over the smaller set, to stay fast in large groups.
+   */
   private static void removeHeld(Set<Task> held, boolean isNear, Set<Task> wanted) {
     for (Task task : held.size() < wanted.size() ? held : List.copyOf(wanted)) {
       Task active = task.as(Task.Role.ACTIVE);

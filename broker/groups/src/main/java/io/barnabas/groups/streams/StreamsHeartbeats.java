@@ -81,8 +81,9 @@ public final class StreamsHeartbeats {
   }
 
   /**
-   * The first member that runs brings the topology. A later one must have the same, or one of a
-   * lower epoch. Then its responses say that this is outdated.
+   * Checks a joining member's topology, and stores it if no other member is running. Otherwise it
+   * must equal the group's topology or have a lower epoch, in which case the member is told that
+   * its topology is stale.
    */
   private StreamsGroup withTopology(
       GroupStep step, StreamsGroup before, GroupCommand.StreamsHeartbeat command) {
@@ -142,7 +143,10 @@ public final class StreamsHeartbeats {
         .to(request, was, owned, image);
   }
 
-  /** A field that the request leaves out has not changed. A member that joins says all anew. */
+  /**
+   * Returns the member's metadata updated from a heartbeat. Omitted fields keep their values,
+   * except in a join, which replaces all of them.
+   */
   private static StreamsMember.Metadata merged(
       StreamsMember.Metadata known,
       StreamsGroupHeartbeatRequestData request,

@@ -23,8 +23,9 @@ import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * The members and epochs of streams groups. A change of the members, the tasks or their copies
- * begins an epoch. The targets are computed anew, not more often than the settings say.
+ * Manages the members, group epochs and target assignments of streams groups. A change of the
+ * members, the tasks or the number of standby replicas begins a new group epoch. Target assignments
+ * are then recomputed, at most once per assignment interval.
  */
 public final class StreamsMembership extends Membership<StreamsGroup, StreamsMember, Task> {
   private final StreamsLimits limits;
@@ -41,9 +42,9 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
   }
 
   /**
-   * The member that sends a request other than a join.
-   *
-   * @throws org.apache.kafka.common.errors.ApiException if the group does not have it
+   * Returns the existing member that sent a heartbeat other than a join.
+   * @throws org.apache.kafka.common.errors.ApiException if the member is unknown or its instance ID
+   * was fenced
    */
   static StreamsMember known(StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
     Optional<String> instanceId = Optional.ofNullable(request.instanceId());
@@ -61,10 +62,10 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
   }
 
   /**
-   * Makes way for a member that joins. A one that returns takes the place of its old self.
-   *
-   * @return the group; it has the member only if that is no newcomer
-   * @throws org.apache.kafka.common.errors.ApiException if it cannot join
+   * Checks that a member may join. A returning static member replaces its earlier incarnation.
+   * @return the group, which does not contain the member yet if it is new
+   * @throws org.apache.kafka.common.errors.ApiException if the group is full or the instance ID is
+   * in use
    */
   StreamsGroup admit(GroupStep step, StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
     String id = request.memberId();
@@ -87,7 +88,7 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
     return replace(step, group, before.get(), id);
   }
 
-  /** A static member leaves for a while, and keeps its tasks until its session ends. */
+  /** Marks a static member as temporarily gone. It keeps its tasks until its session expires. */
   void away(GroupStep step, StreamsGroup group, StreamsMember member) {
     StreamsMember gone = member.with(member.current().stopped(EpochMember.AWAY, EpochMember.AWAY));
     step.keep(afterShutdown(move(step, group, gone)));
@@ -101,7 +102,10 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
         afterShutdown(group).with(new StreamsGroup.Work(group.work().planHash(), isReady)));
   }
 
-  /** A wish to shut down is fulfilled when no member runs. The application may then start anew. */
+  /**
+   * Clears the group's in-memory state, including a shutdown request, once no member is running, so
+   * that the application can start again.
+   */
   private static StreamsGroup afterShutdown(StreamsGroup group) {
     return group.isStopped() ? group.with(StreamsGroup.Passing.NONE) : group;
   }
@@ -118,7 +122,10 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
 
   // --- epochs and targets
 
-  /** The plan of a group's topology. It is made once for each image. */
+  /**
+   * Returns the tasks or missing topics of the group's topology for the given metadata image,
+   * reusing the result cached for that image version.
+   */
   static StreamsGroup.Planned planned(StreamsGroup group, ClusterImage image) {
     return group
         .passing()
@@ -144,9 +151,9 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
   }
 
   /**
-   * Begins an epoch if the members have changed, or the tasks.
-   *
-   * @param joined a member that is new, or runs in another process now
+   * Begins a new group epoch if a member has joined, or the tasks or the number of standby replicas
+   * have changed.
+   * @param joined the member, if it is new or now runs in another process
    */
   StreamsGroup advance(
       GroupStep step,
@@ -168,7 +175,11 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
     return beginEpoch(step, group.with(work), trigger);
   }
 
-  /** A stored hash is the sum of the plan's hash and the number of standbys. */
+  /**
+   * Returns whether the tasks changed because of the topics or only because of the number of
+   * standby replicas. The stored hash is the plan's hash plus that number, so the two can be told
+   * apart.
+   */
   private static GroupCause changeOf(
       StreamsGroup.Work before, StreamsGroup.Work after, StreamsGroup.Planned planned) {
     long standbysBefore = before.planHash() - planned.hash();
@@ -190,7 +201,10 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
         leftMs(step, group.core().assignedMs(), settings.assignmentIntervalMs()));
   }
 
-  /** Computes the members' targets, if that is due. They are empty while topics are missing. */
+  /**
+   * Recomputes the group's target assignment if it is outdated and no delay remains. The targets
+   * are empty while topics are missing.
+   */
   StreamsGroup retarget(
       GroupStep step, StreamsGroup group, TopicPlan plan, StreamsSettings settings) {
     if (!group.needsTargets() || delayMs(step, group, settings) > 0) {
@@ -210,9 +224,9 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
   }
 
   /**
-   * Has a member go towards its target as far as it can.
-   *
-   * @param owned the tasks that the member runs, if this heartbeat says so
+   * Advances a member's current assignment as far as possible towards its target assignment, and
+   * returns the updated group.
+   * @param owned the tasks that the member runs, if the heartbeat reports them
    */
   StreamsGroup reconcile(
       GroupStep step, StreamsGroup group, StreamsMember member, Optional<Set<Task>> owned) {

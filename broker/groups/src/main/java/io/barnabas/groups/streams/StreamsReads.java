@@ -31,7 +31,10 @@ public final class StreamsReads {
         .orElse(Set.of());
   }
 
-  /** A streams group with its topology and its members; empty if there is none. */
+  /**
+   * Builds the StreamsGroupDescribe entry of a group. The result is empty if there is no streams
+   * group with this ID.
+   */
   public static Optional<DescribedGroup> describe(
       GroupsState state, String id, ClusterImage image) {
     return state.group(id, StreamsGroup.class).map(group -> describe(group, image));
@@ -65,7 +68,7 @@ public final class StreamsReads {
             part.repartitioned().stream().map(it -> describe(it, image)).toList());
   }
 
-  /** A topic that exists has its present number of partitions. */
+  /** Describes an internal topic of a topology, with its actual partition count if it exists. */
   private static TopicInfo describe(Topology.InternalTopic topic, ClusterImage image) {
     return new TopicInfo()
         .setName(topic.name())

@@ -120,7 +120,10 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
     out.compactCount(0);
   }
 
-  /** As {@link #writeTarget}. Active tasks have the epochs in which the member got them. */
+  /**
+   * Writes a member's active, standby and (always empty) warm-up task lists, with the assignment
+   * epoch of each active task.
+   */
   @Override
   protected void writeAssigned(FieldWriter out, SortedMap<Task, Integer> tasks) {
     SortedMap<String, List<Integer>> active = Task.bySubtopology(tasks.keySet(), Task.Role.ACTIVE);
@@ -137,7 +140,10 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
     tasks.forEach((id, numbers) -> out.compactString(id).compactInts(numbers).varint(0));
   }
 
-  /** A warm-up task counts as a standby task. */
+  /**
+   * Reads the active, standby and warm-up task lists of an assignment. Warm-up tasks are treated as
+   * standby tasks.
+   */
   @Override
   protected SortedMap<Task, Integer> readWork(FieldReader in, int otherwise) {
     SortedMap<Task, Integer> tasks = new TreeMap<>();
@@ -151,7 +157,10 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
     return tasks;
   }
 
-  /** The copy has none of the sender's tagged fields, so none can pass for a description. */
+  /**
+   * Serializes a topology for its record. The sender's unknown tagged fields are dropped, so that
+   * none can be mistaken for a stored description.
+   */
   static Bytes serialize(StreamsGroupHeartbeatRequestData.Topology sent) {
     return Bytes.of(MessageUtil.toVersionPrefixedBytes(VERSION, sent.duplicate()));
   }
@@ -173,8 +182,9 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   }
 
   /**
-   * Another broker may have stored a topology that cannot run here. That must not stop the other
-   * groups of the partition. The group's members join again, and hear the reason then.
+   * Parses a stored topology, or returns empty if it is invalid here, as one written by another
+   * broker may be. The partition's other groups then still load, and this group's members get the
+   * error when they rejoin.
    */
   private static Optional<StreamsGroup.Application> application(ByteBuffer value) {
     var sent = parse(value);

@@ -23,19 +23,24 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
  */
 record StreamsResponses(
     StreamsGroup group, TopicPlan plan, StreamsSettings settings, long delayMs) {
-  /** A member that waits for tasks or topics reports so often. It then gets them sooner. */
+  /**
+   * The shortened heartbeat interval for a member that waits for tasks or internal topics, so that
+   * it gets them sooner.
+   */
   private static final int WAITING_INTERVAL_MS = 500;
 
-  /** Kafka's defaults. They concern warm-up tasks, which the sticky assignor does not give. */
+  /**
+   * Kafka's default for the task offset interval; the recovery lag below is Kafka's default too.
+   * Both only affect warm-up tasks, which the sticky assignor does not use.
+   */
   private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
 
   private static final long ACCEPTABLE_RECOVERY_LAG = 10_000;
 
   /**
-   * The response to one request.
-   *
-   * @param before the member before the heartbeat
-   * @param owned the tasks that the member runs, if the request says so
+   * Builds the response to a streams heartbeat.
+   * @param before the member's state before the heartbeat
+   * @param owned the tasks that the member runs, if the request reports them
    */
   StreamsResult to(
       StreamsGroupHeartbeatRequestData request,
@@ -72,13 +77,20 @@ record StreamsResponses(
     return new StreamsResult(response, toCreate);
   }
 
-  /** The list also changes when an input topic grows that has fewer partitions than its tasks. */
+  /**
+   * Returns the hash that serves as the epoch of the endpoint list. It includes the number of input
+   * partitions, because the list also changes when an input topic grows without changing the tasks.
+   */
   private int endpointsEpoch() {
     int partitions = group.passing().planned().orElseThrow().inputPartitions();
     return group.endpoints() == 0 ? 0 : group.endpoints() + partitions;
   }
 
-  /** Kafka Streams waits two intervals for a missing source topic, so that wait is not cut. */
+  /**
+   * Returns the heartbeat interval for a member, shortened while it waits for tasks or internal
+   * topics. It is not shortened for a missing source topic, because Kafka Streams waits only two
+   * intervals for that.
+   */
   private int intervalMs(StreamsMember member, boolean awaitsTopics) {
     long soonMs = settings.heartbeatIntervalMs();
     if (awaitsTopics || member.current().state() == CurrentAssignment.State.UNRELEASED) {

@@ -7,13 +7,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of a heartbeat of a streams group.
- *
- * @param toCreate the topics that the group waits for. They are created with its permissions
+ * The result of a streams heartbeat: the response, and the internal topics to create.
+ * @param toCreate the missing internal topics, which are created with the member's permissions
  */
 public record StreamsResult(
     StreamsGroupHeartbeatResponseData response, List<Topology.InternalTopic> toCreate) {
-  /** The response to a heartbeat that has changed nothing. */
+  /** Builds the result of a streams heartbeat that failed with the given error and message. */
   public static StreamsResult refusal(Errors error, @Nullable String sentence) {
     return new StreamsResult(
         new StreamsGroupHeartbeatResponseData()

@@ -7,14 +7,13 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The settings in effect for one streams group: its own within the broker's bounds, or else the
- * broker's.
- *
- * @param sessionTimeoutMs how long a member may be silent
- * @param heartbeatIntervalMs how often it is to report; less than the session
- * @param assignmentIntervalMs how long one assignment is kept at least
- * @param initialDelayMs how long an empty group waits for more members
- * @param standbys how many copies each task with state gets
+ * The settings in effect for one streams group: its own, clamped to the broker's bounds, or else
+ * the broker's.
+ * @param sessionTimeoutMs how long a member may go without a heartbeat
+ * @param heartbeatIntervalMs how often a member should send a heartbeat
+ * @param assignmentIntervalMs the minimum time between two target assignments
+ * @param initialDelayMs how long a formerly empty group waits for more members
+ * @param standbys the number of standby replicas of each stateful task
  */
 record StreamsSettings(
     int sessionTimeoutMs,
@@ -22,7 +21,10 @@ record StreamsSettings(
     int assignmentIntervalMs,
     int initialDelayMs,
     int standbys) {
-  /** If the settings would expel members between two heartbeats, a session has so many. */
+  /**
+   * The number of heartbeats per session timeout that is used if the configured heartbeat interval
+   * is not shorter than the session timeout.
+   */
   private static final int HEARTBEATS_IN_SESSION = 3;
 
   static StreamsSettings of(ClusterImage image, String group, StreamsLimits limits) {
@@ -49,12 +51,18 @@ record StreamsSettings(
             .orElse(limits.standbyReplicas()));
   }
 
-  /** A node also starts with bounds that exclude each other. Then the lower one counts. */
+  /**
+   * Clamps a value to a range. If the bounds contradict each other, which does not stop a node from
+   * starting, the minimum wins.
+   */
   private static int within(int value, int least, int most) {
     return Math.max(least, Math.min(value, most));
   }
 
-  /** Settings were checked when they were made. */
+  /**
+   * Returns the integer value of a setting, or empty if it is not set. Values were validated when
+   * they were stored.
+   */
   private static Optional<Integer> number(Map<String, String> settings, String name) {
     return Optional.ofNullable(settings.get(name)).map(value -> Integer.parseInt(value.trim()));
   }

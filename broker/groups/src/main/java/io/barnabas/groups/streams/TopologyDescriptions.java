@@ -23,7 +23,10 @@ import org.apache.kafka.common.requests.ApiError;
  * topology. It stays serialized until an administrator asks for it.
  */
 public final class TopologyDescriptions {
-  /** A description and the largest topology must fit into one batch. */
+  /**
+   * The size limit of a serialized topology description, chosen so that it fits into one batch
+   * together with the largest topology.
+   */
   public static final int MAX_BYTES = 256 * 1024;
 
   private static final short FIRST_RELEASE = 2;
@@ -38,7 +41,10 @@ public final class TopologyDescriptions {
 
   private TopologyDescriptions() {}
 
-  /** Whether the cluster has streams groups, and all its nodes know descriptions. */
+  /**
+   * Returns whether topology descriptions can be stored: streams groups are enabled, and the
+   * feature level guarantees that all nodes support them.
+   */
   public static boolean areStored(ClusterImage image) {
     return image.features().containsKey(Features.STREAMS_VERSION)
         && Features.release(image) >= FIRST_RELEASE;
@@ -76,7 +82,10 @@ public final class TopologyDescriptions {
         Bytes.of(MessageUtil.byteBufferToArray(bytes)));
   }
 
-  /** Writes a record only if the description has changed. */
+  /**
+   * Stores a member's description of its group's topology, and returns the error or NONE. A record
+   * is written only if the description has changed.
+   */
   public static ApiError update(GroupStep step, GroupCommand.UpdateTopologyDescription update) {
     Optional<StreamsGroup> found = step.state().group(update.group(), StreamsGroup.class);
     if (found.isEmpty()) {
@@ -118,7 +127,10 @@ public final class TopologyDescriptions {
         new ByteBufferAccessor(ByteBuffer.wrap(stored.array())), DESCRIBE_VERSION);
   }
 
-  /** Unlike the topology itself, a description also names output topics and global tables. */
+  /**
+   * Returns the topic names in a topology description, which unlike the topology itself include
+   * output topics and global tables.
+   */
   public static Stream<String> topics(TopologyDescription description) {
     return Stream.concat(
             description.subtopologies().stream().flatMap(part -> part.nodes().stream()),

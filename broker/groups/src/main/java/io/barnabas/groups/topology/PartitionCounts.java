@@ -34,16 +34,21 @@ final class PartitionCounts {
   private final Topology topology;
   private final Map<String, Integer> counts = new HashMap<>();
 
-  /** Kept apart, because a source topic may also be a changelog, and must then fit both. */
+  /**
+   * The required partition count of each changelog topic. It is separate from the input counts,
+   * because a source topic may also be a changelog and must then satisfy both.
+   */
   private final Map<String, Integer> changelogs = new HashMap<>();
 
-  /** The topics that may still get another number. */
+  /**
+   * The repartition topics whose partition count was derived, and may still be changed to match
+   * co-partitioned topics.
+   */
   private final Set<String> free = new HashSet<>();
 
   /**
-   * Works out all numbers.
-   *
-   * @throws StreamsInvalidTopologyException if no input decides the number of a repartition topic
+   * Computes the required partition count of every topic in the topology.
+   * @throws StreamsInvalidTopologyException if no input determines the count of a repartition topic
    */
   PartitionCounts(Topology topology, ClusterImage image) {
     this.topology = topology;
@@ -67,7 +72,10 @@ final class PartitionCounts {
     }
   }
 
-  /** Passes numbers on from the inputs of subtopologies to the topics that these write. */
+  /**
+   * Derives the partition counts of new repartition topics from the task counts of the
+   * subtopologies that write them.
+   */
   private void passOn() {
     List<Subtopology> parts = topology.subtopologies();
     Map<String, List<Integer>> readers = new HashMap<>();
@@ -108,7 +116,10 @@ final class PartitionCounts {
         .toList();
   }
 
-  /** Gives the new topics of a set the number of the others, or else the greatest among them. */
+  /**
+   * Gives the new repartition topics in a co-partitioned set the partition count of the set's fixed
+   * topics, or the largest count if none is fixed.
+   */
   private void align(Set<String> joined) {
     boolean allFree = free.containsAll(joined);
     int count =
@@ -124,22 +135,28 @@ final class PartitionCounts {
     }
   }
 
-  /** The number that a repartition topic or a changelog topic must have. */
+  /** Returns the number of partitions that a repartition or changelog topic must have. */
   int neededBy(String topic) {
     return changelogs.containsKey(topic) ? changelogs.get(topic) : of(topic);
   }
 
-  /** The number for an input topic. */
+  /** Returns the partition count of an input topic. */
   private int of(String topic) {
     return Objects.requireNonNull(counts.get(topic), topic);
   }
 
-  /** A subtopology has as many tasks as its widest input has partitions. */
+  /**
+   * Returns a subtopology's number of tasks, which is the largest partition count among its input
+   * topics.
+   */
   int tasksOf(Subtopology part) {
     return part.inputs().stream().mapToInt(topic -> counts.getOrDefault(topic, 0)).max().orElse(0);
   }
 
-  /** The first set of joined topics with different numbers, and these numbers. */
+  /**
+   * Returns the partition counts of the first co-partitioned set of topics whose counts differ, or
+   * empty if all sets agree.
+   */
   Optional<SortedMap<String, Integer>> unequal() {
     for (Set<String> joined : copartitioned()) {
       if (joined.stream().mapToInt(this::of).distinct().count() > 1) {

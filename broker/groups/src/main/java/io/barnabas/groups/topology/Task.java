@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The work on one partition of a subtopology's input topics, in one role. */
+/**
+ * A Kafka Streams task: one partition number of a subtopology's input topics, in the active or the
+ * standby role.
+ */
 public record Task(Role role, String subtopology, int partition) implements Comparable<Task> {
   private static final Comparator<Task> ORDER =
       Comparator.comparing(Task::role)
@@ -20,7 +23,10 @@ public record Task(Role role, String subtopology, int partition) implements Comp
     /** The member only keeps a copy of the task's state. */
     STANDBY;
 
-    /** The epoch that an assignment notes for a task. Only active tasks commit, and need one. */
+    /**
+     * Returns the assignment epoch to store for a task in this role: the given epoch for an active
+     * task, and 0 for a standby task, which never commits.
+     */
     public int noted(int epoch) {
       return this == ACTIVE ? epoch : 0;
     }
@@ -36,7 +42,7 @@ public record Task(Role role, String subtopology, int partition) implements Comp
     return numbers;
   }
 
-  /** The same work in a role. */
+  /** Returns the same subtopology and partition with the given role. */
   public Task as(Role other) {
     return new Task(other, subtopology, partition);
   }

@@ -25,17 +25,19 @@ import java.util.TreeSet;
  */
 public final class TaskAssignor {
   /**
-   * A thread of the application.
-   *
-   * @param process its threads share their state on disk
-   * @param before its tasks in the last assignment
+   * A streams group member, which is one thread of the application, as input to the task assignor.
+   * @param process the ID of its process, whose threads share their state on disk
+   * @param before its tasks in the previous target assignment
    */
   public record Member(String id, String process, Set<Task> before) {}
 
   private static final class Share {
     final Member member;
 
-    /** Its number in its process. Ties go by that, so that tasks spread over the processes. */
+    /**
+     * The member's index within its process. It breaks ties, so that tasks spread over the
+     * processes.
+     */
     final int rank;
 
     final SortedSet<Task> tasks = new TreeSet<>();
@@ -54,12 +56,12 @@ public final class TaskAssignor {
   private final List<Share> all = new ArrayList<>();
   private final Map<String, NavigableSet<Share>> byProcess = new HashMap<>();
 
-  /** The smallest share of each process. */
+  /** The least loaded member of each process, least loaded first. */
   private final NavigableSet<Share> smallest = new TreeSet<>(LEAST_FIRST);
 
   private final Map<Task, List<Share>> hadBefore = new HashMap<>();
 
-  /** The processes that have got a task in any role, by the active task. */
+  /** The processes that have been assigned each task in any role, keyed by the active task. */
   private final Map<Task, Set<String>> processes = new HashMap<>();
 
   private TaskAssignor(List<Member> members) {
@@ -75,9 +77,9 @@ public final class TaskAssignor {
   }
 
   /**
-   * The tasks of each member, by its id.
-   *
-   * @param standbys how many copies each task with state gets, if there are enough processes
+   * Assigns active and standby tasks, and returns them by member ID.
+   * @param standbys the number of standby replicas of each stateful task, as far as there are
+   * enough processes
    */
   public static SortedMap<String, SortedSet<Task>> assign(
       List<Member> members, List<TopicPlan.Tasks> work, int standbys) {
@@ -125,7 +127,10 @@ public final class TaskAssignor {
     return tasks.stream().sorted(Comparator.comparingInt(Task::partition)).toList();
   }
 
-  /** The members that had a task, and then the smallest share in each of their processes. */
+  /**
+   * Returns the members that have local state for a task: those that held it before, followed by
+   * the least loaded member in each of their processes.
+   */
   private List<Share> withStateOf(Task task) {
     List<Share> found = new ArrayList<>(holders(task.as(Role.STANDBY)));
     found.addAll(holders(task.as(Role.ACTIVE)));
@@ -161,7 +166,10 @@ public final class TaskAssignor {
     return !having(task).contains(share.member.process());
   }
 
-  /** Gives a task to the first of some members that has capacity; whether one has. */
+  /**
+   * Assigns a task to the first candidate that has capacity left, and returns whether there was
+   * one.
+   */
   private boolean giveWithin(Capacity capacity, Task task, List<Share> candidates) {
     for (Share share : candidates) {
       if (capacity.take(share.tasks.size())) {
@@ -196,7 +204,10 @@ public final class TaskAssignor {
       forOneMore = tasks % members;
     }
 
-    /** Takes capacity at a member that has so many tasks; whether there is some. */
+    /**
+     * Reserves capacity for one more task at a member that has the given number of tasks, and
+     * returns whether there was any.
+     */
     boolean take(int has) {
       if (has == forEach && forOneMore > 0) {
         forOneMore--;

@@ -16,16 +16,18 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
 /** Whether a cluster has the topics that a topology needs, and the tasks that follow from them. */
 public sealed interface TopicPlan {
-  /** Bounds the time and the memory of one assignment. */
+  /**
+   * The limit for the number of tasks in a topology, which bounds the time and memory of one
+   * assignment.
+   */
   int MAX_TASKS = 50_000;
 
-  /** How many names a sentence for the client lists. */
+  /** The maximum number of topic names listed in a status message for the client. */
   int MAX_NAMED = 3;
 
   /**
-   * The tasks of one subtopology.
-   *
-   * @param isStateful whether they have state in changelog topics, so that copies are worth having
+   * The number of tasks of one subtopology.
+   * @param isStateful whether the tasks have changelog topics, and so get standby replicas
    */
   record Tasks(String subtopology, int count, boolean isStateful) {}
 
@@ -76,7 +78,10 @@ public sealed interface TopicPlan {
     return ofInternalTopics(topology, image, counts).orElseGet(() -> new Ready(List.copyOf(tasks)));
   }
 
-  /** The obstacle in the topics that the cluster creates, if there is one. */
+  /**
+   * Checks the topology's changelog and repartition topics. Returns a NotReady plan if any is
+   * missing or has the wrong partition count, and otherwise empty.
+   */
   private static Optional<TopicPlan> ofInternalTopics(
       Topology topology, ClusterImage image, PartitionCounts counts) {
     SortedMap<String, InternalTopic> toCreate = new TreeMap<>();
@@ -107,7 +112,10 @@ public sealed interface TopicPlan {
     return new NotReady(Status.INCORRECTLY_PARTITIONED_TOPICS, detail, List.of());
   }
 
-  /** The first few of some things, for a sentence. */
+  /**
+   * Formats the first few items as a comma-separated list for a message, followed by the number of
+   * the rest.
+   */
   static String named(Collection<?> things) {
     String first =
         things.stream().limit(MAX_NAMED).map(Object::toString).collect(Collectors.joining(", "));

@@ -28,7 +28,10 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInf
  * @param readers for each input topic, the id of the subtopology that reads it
  */
 public record Topology(int epoch, List<Subtopology> subtopologies, Map<String, String> readers) {
-  /** Each assignment repeats the ids of subtopologies. Kafka Streams numbers them. */
+  /**
+   * The length limit of a subtopology ID, which every assignment repeats. Kafka Streams uses small
+   * numbers.
+   */
   private static final int MAX_ID_CHARACTERS = 32;
 
   private static final Comparator<Subtopology> ORDER =
@@ -71,9 +74,8 @@ public record Topology(int epoch, List<Subtopology> subtopologies, Map<String, S
       String name, int partitions, short replicas, SortedMap<String, String> configs) {}
 
   /**
-   * The topology that a member has sent.
-   *
-   * @throws org.apache.kafka.common.errors.ApiException if it cannot be run
+   * Parses and validates the topology that a member has sent.
+   * @throws org.apache.kafka.common.errors.ApiException if it is invalid or unsupported
    */
   public static Topology of(StreamsGroupHeartbeatRequestData.Topology sent) {
     if (sent.epoch() < 0) {
