@@ -29,7 +29,10 @@ import org.apache.kafka.common.resource.ResourceType;
 final class QueueReports implements QueueStats {
   private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Empty until a share consumer has come. */
+  /**
+   * Supplies the node's share-fetch components, which are absent until the first share consumer
+   * request.
+   */
   private final Supplier<Optional<ShareFetchContext>> node;
 
   QueueReports(Supplier<Optional<ShareFetchContext>> node) {
@@ -81,7 +84,9 @@ final class QueueReports implements QueueStats {
   }
 
   /**
-   * A group without members may have been reset or deleted. A state write then ends its partitions.
+   * Issues a state write for each share partition without members, and waits for it until the
+   * deadline. If the group was reset or deleted, the write is fenced and unloads the partition, so
+   * that it is not reported.
    */
   private static void confirmUnused(List<SharePartition> partitions, long deadlineNanos) {
     Map<SharePartition, Long> tickets = new LinkedHashMap<>();

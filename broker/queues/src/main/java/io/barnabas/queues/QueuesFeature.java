@@ -35,8 +35,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * The leader's side of share groups: it delivers records, takes acknowledgements and writes dead
- * letters. Its parts are built at the first request.
+ * The partition leader's side of share groups: it delivers records, applies acknowledgements and
+ * writes dead letters. Its components are created at the first request.
  */
 public final class QueuesFeature implements Feature {
   private record Running(ShareFetchContext parts, DeadLetterWriter deadLetters) {}
@@ -72,7 +72,7 @@ public final class QueuesFeature implements Feature {
     reports = new QueueReports(() -> running.map(Running::parts));
   }
 
-  /** The share coordinators, which the group coordinator needs too. */
+  /** Returns the client for the share coordinators, which the group coordinator also uses. */
   public ShareStateStore store() {
     return store;
   }
@@ -81,7 +81,7 @@ public final class QueuesFeature implements Feature {
     return reports;
   }
 
-  /** Ends the share sessions of a connection. */
+  /** Closes the share sessions that were opened on a connection that has ended. */
   public void connectionGone(long connectionId) {
     running.ifPresent(each -> each.parts().sessions().connectionGone(connectionId));
   }

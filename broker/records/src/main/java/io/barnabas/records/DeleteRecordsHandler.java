@@ -142,7 +142,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
 
   private record Outcome(Errors error, long lowWatermark) {}
 
-  /** The deletion in one partition. Any thread may set its outcome. */
+  /** The pending deletion of records in one partition. Any thread may set its outcome. */
   private static final class Deleting {
     private final DeleteRecordsPartitionResult result;
     private volatile Outcome outcome = new Outcome(Errors.REQUEST_TIMED_OUT, UNKNOWN);

@@ -54,13 +54,16 @@ import org.apache.kafka.common.resource.ResourceType;
  * a {@link ReplicaLogField}, even beside the error for a log that is not served.
  */
 final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
-  /** The first versions that know -1, -2, and so on. */
+  /**
+   * The first ListOffsets version that supports each special timestamp, in the order -1, -2, and so
+   * on.
+   */
   private static final int[] FIRST_WITH_SPECIAL = {1, 1, 7, 8, 9, 11};
 
   private static final int FIRST_WITH_EPOCHS = 4;
   private static final int FIRST_FLEXIBLE = 6;
 
-  /** For tiered storage, unless the request names a time. */
+  /** The timeout for a search in tiered storage if the request has none. */
   private static final int DEFAULT_TIMEOUT_MS = 30_000;
 
   private final World world;
@@ -84,7 +87,8 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
         }
       }
     }
-    // A broker asks for many partitions at once, and asks again.
+    // Only consumers wait for new replicas, because a broker asks for many partitions at once and
+    // retries.
     boolean isConsumer = request.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID;
     ReplicaLookup lookup =
         replicas.lookup(isConsumer && call.client().hasConnection(), call::recordRemoteWait);
@@ -131,7 +135,10 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
     return knows(asked.timestamp(), call.version()) ? Errors.NONE : Errors.UNSUPPORTED_VERSION;
   }
 
-  /** Completes when the response is filled in: at once, unless tiered storage is searched. */
+  /**
+   * Looks up one partition's offset and fills in its response. The future completes at once, unless
+   * tiered storage is searched.
+   */
   private CompletableFuture<?> find(
       ReplicaLookup lookup,
       TopicPartition name,
@@ -193,7 +200,10 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
             && version >= FIRST_WITH_SPECIAL[(int) -timestamp - 1]);
   }
 
-  /** Only a request with the replica id for debugging sees records that are not replicated yet. */
+  /**
+   * Returns how far a request may see: to the high watermark or last stable offset for a consumer,
+   * and to the log end for the debugging replica ID.
+   */
   private static ReadLimit limit(ListOffsetsRequestData request) {
     if (request.replicaId() != ListOffsetsRequest.CONSUMER_REPLICA_ID) {
       return ReadLimit.LOG_END;

@@ -18,7 +18,10 @@ import io.barnabas.world.World;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Appends to, reads from and looks into the partitions on this node. */
+/**
+ * The feature that serves the APIs for producing, fetching, listing offsets and deleting records on
+ * this node's partitions.
+ */
 public record RecordsFeature(
     World world,
     Supplier<ClusterImage> images,
@@ -29,7 +32,9 @@ public record RecordsFeature(
     ProduceChecks checks)
     implements Feature {
 
-  /** Without further checks of produced records. */
+  /**
+   * Creates the feature without additional checks of produced records, such as schema validation.
+   */
   public RecordsFeature(
       World world,
       Supplier<ClusterImage> images,

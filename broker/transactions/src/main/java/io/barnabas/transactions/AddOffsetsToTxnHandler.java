@@ -80,8 +80,8 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
   }
 
   /**
-   * Waits until the topic of the offsets exists, because some clients do not repeat the request
-   * soon enough.
+   * Returns the topic {@code __consumer_offsets}, creating it and waiting for it if necessary,
+   * because some clients do not retry soon enough.
    */
   private CompletableFuture<TopicImage> offsets() {
     Optional<TopicImage> known = controller.image().topicByName(Topic.GROUP_METADATA_TOPIC_NAME);

@@ -99,7 +99,10 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
         });
   }
 
-  /** The error of each partition. Never fails. */
+  /**
+   * Validates a transaction's partitions and submits them to the coordinator. The future yields
+   * each partition's error, and never fails.
+   */
   private CompletableFuture<Map<TopicPartition, Errors>> add(
       AddPartitionsToTxnTransaction asked, Call call) {
     Map<TopicPartition, Errors> errors = check(asked, call);
@@ -130,7 +133,10 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
     return CompletableFuture.completedFuture(errors);
   }
 
-  /** The error of each partition; NONE for a partition that may be added. */
+  /**
+   * Checks that each requested partition exists and may be written to, and returns its error or
+   * NONE.
+   */
   private Map<TopicPartition, Errors> check(AddPartitionsToTxnTransaction asked, Call call) {
     ClusterImage image = images.get();
     Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
@@ -151,7 +157,10 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
     return errors;
   }
 
-  /** Only the coordinators of groups write to an internal topic in transactions. */
+  /**
+   * Returns whether the sender may add a topic to a transaction. Clients need the WRITE permission
+   * and cannot add internal topics; brokers may add only {@code __consumer_offsets} among those.
+   */
   private static boolean mayWrite(String topic, Call call) {
     return call.version() < FIRST_OF_BROKERS
         ? !TopicImage.isInternal(topic)

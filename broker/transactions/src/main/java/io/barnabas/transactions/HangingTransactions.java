@@ -47,7 +47,10 @@ public final class HangingTransactions implements AutoCloseable {
   private static final int NO_EPOCH = -1;
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** An open transaction in a partition. */
+  /**
+   * An open transaction in one partition whose producer has been idle for so long that it may be
+   * hanging.
+   */
   private record Suspect(TopicIdPartition partition, long producerId, long firstOffset) {}
 
   private final World world;
@@ -74,18 +77,18 @@ public final class HangingTransactions implements AutoCloseable {
   }
 
   /**
-   * How transactions are found and ended.
-   *
-   * @param ender starts to write the marker of a transaction, and tells when it is replicated. Must
-   *     not wait
-   * @param maxTimeoutMs no transaction is open for longer (transaction.max.timeout.ms)
+   * The functions with which hanging transactions are looked up and aborted.
+   * @param ender starts to write a transaction's marker without blocking, and completes when it is
+   * replicated
+   * @param maxTimeoutMs the value of transaction.max.timeout.ms, which no healthy transaction
+   * exceeds
    */
   public record Coordinators(
       KnownTransactions known,
       BiFunction<Replica, TransactionEnd, CompletableFuture<?>> ender,
       long maxTimeoutMs) {}
 
-  /** Looks for the first time after a minute. */
+  /** Starts the periodic check for hanging transactions, which first runs after a minute. */
   public static HangingTransactions start(
       World world, Replicas replicas, Supplier<ClusterImage> images, Coordinators coordinators) {
     HangingTransactions started = new HangingTransactions(world, replicas, images, coordinators);
@@ -127,7 +130,11 @@ public final class HangingTransactions implements AutoCloseable {
     unknown = Set.of();
   }
 
-  /** Returns false if there are suspects, and a coordinator is missing. */
+  /**
+   * Runs one check, aborting the idle transactions that no coordinator has known in two consecutive
+   * checks. Returns false if there are idle transactions but a partition of {@code
+   * __transaction_state} has no leader.
+   */
   private boolean look() {
     Map<Suspect, Supplier<CompletableFuture<?>>> suspects = suspects();
     Optional<Map<Integer, Integer>> before = coordinators();
@@ -214,7 +221,10 @@ public final class HangingTransactions implements AutoCloseable {
         Optional.of(silent.guard()));
   }
 
-  /** The leader epochs of all partitions that coordinate; empty if one has no leader. */
+  /**
+   * Returns the leader epoch of each partition of {@code __transaction_state}, or empty if any has
+   * no leader.
+   */
   private Optional<Map<Integer, Integer>> coordinators() {
     Map<Integer, Integer> epochs = new HashMap<>();
     images

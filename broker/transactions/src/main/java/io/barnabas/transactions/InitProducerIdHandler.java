@@ -91,7 +91,10 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
     }
   }
 
-  /** A client that may write to any topic may have an idempotent producer. */
+  /**
+   * Authorizes InitProducerId, and returns the error or NONE. A transactional ID needs WRITE on it;
+   * an idempotent producer needs IDEMPOTENT_WRITE on the cluster or WRITE on some topic.
+   */
   private static Errors forbidden(Access access, @Nullable String transactionalId) {
     if (transactionalId != null) {
       return access.allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)
@@ -105,7 +108,10 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
         : Errors.CLUSTER_AUTHORIZATION_FAILED;
   }
 
-  /** Kafka's record of a transactional id has a short for its length. */
+  /**
+   * Returns whether a transactional ID is not empty and fits the 16-bit length field of Kafka's
+   * record format.
+   */
   private static boolean isValid(String transactionalId) {
     return !transactionalId.isEmpty() && Utils.utf8Length(transactionalId) <= Short.MAX_VALUE;
   }

@@ -19,10 +19,13 @@ final class MarkerLink implements MarkerQueues.Brokers {
 
   private static final short VERSION = 2;
 
-  /** A little longer than the leaders' own time limit. */
+  /** The timeout of a WriteTxnMarkers request, a little longer than the partition leader's own. */
   private static final int TIMEOUT_MS = WriteTxnMarkersHandler.TIMEOUT_MS + 5_000;
 
-  /** Each try that a hung disk holds beyond its time limit keeps a thread. */
+  /**
+   * Limits the threads that append markers on this node, because each attempt that blocks on a hung
+   * disk keeps its thread beyond the timeout.
+   */
   private static final int MOST_APPENDERS = 4;
 
   private final Semaphore appenders = new Semaphore(MOST_APPENDERS);
@@ -48,8 +51,8 @@ final class MarkerLink implements MarkerQueues.Brokers {
   }
 
   /**
-   * An append waits for a hung disk. The caller may be the thread of another disk, which has just
-   * acknowledged the previous markers.
+   * Appends markers to this node's partitions on a separate thread. An append blocks on a hung
+   * disk, and the caller may be another disk's thread that has just acknowledged earlier markers.
    */
   private CompletableFuture<ApiMessage> writeHere(WriteTxnMarkersRequestData request) {
     if (!appenders.tryAcquire()) {

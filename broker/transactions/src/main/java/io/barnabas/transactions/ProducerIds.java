@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands out producer ids that are unique in the cluster. They come from blocks that the controller
- * allocates, and drops these when the controller's counter jumps. Asks for the next block well
- * before the present one runs out. Thread-safe; never waits.
+ * Hands out producer IDs that are unique in the cluster, from blocks that the controller allocates.
+ * It requests the next block well before the current one runs out, and discards blocks that the
+ * controller's counter has jumped over. Thread-safe and non-blocking.
  */
 final class ProducerIds {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerIds.class);
@@ -34,7 +34,7 @@ final class ProducerIds {
   /** The most requests that wait for a block. Further producers must ask again. */
   private static final int MAX_WAITING = 10_000;
 
-  /** A tenth of a block. */
+  /** The next block is requested when only this many IDs remain, a tenth of a block. */
   private static final long LOW = AllocateProducerIds.BLOCK_LENGTH / 10;
 
   private static final long NOT_REGISTERED = -1;
@@ -61,9 +61,8 @@ final class ProducerIds {
   private long endId;
 
   /**
-   * Has no ids yet.
-   *
-   * @param allocation asks the controller for a block; must not wait
+   * Creates the source, which has no IDs until the first request.
+   * @param allocation asks the controller for a block without blocking
    */
   ProducerIds(
       Supplier<CompletableFuture<AllocateProducerIds.Block>> allocation,
@@ -73,8 +72,8 @@ final class ProducerIds {
   }
 
   /**
-   * Gives an id, at once on the caller or later on another thread; an empty one if the controller
-   * gives none now.
+   * Passes a new producer ID to the callback, immediately or later on another thread. The ID is
+   * empty if none can be allocated now.
    */
   void next(Consumer<OptionalLong> asker) {
     List<Given> given = new ArrayList<>(1);
@@ -97,7 +96,10 @@ final class ProducerIds {
     }
   }
 
-  /** The same as {@link #next(Consumer)}. Fails with COORDINATOR_LOAD_IN_PROGRESS. */
+  /**
+   * Returns a future of a new producer ID, which fails with COORDINATOR_LOAD_IN_PROGRESS if none
+   * can be allocated now.
+   */
   CompletableFuture<Long> next() {
     CompletableFuture<Long> next = new CompletableFuture<>();
     next(id -> {
@@ -149,7 +151,10 @@ final class ProducerIds {
     }
   }
 
-  /** A restored or mirrored log, or a producer that has moved here, may have such ids. */
+  /**
+   * Discards the blocks that the controller's counter has jumped over, because their IDs may be in
+   * use in a restored or mirrored log, or by a producer from another cluster.
+   */
   private void dropSkipped() {
     ClusterImage image = images.get();
     if (SkippedEpochsAndIds.isSkipped(current.next(), image)) {

@@ -19,7 +19,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Lists the transactions that are ended past their producers, for the audit. */
+/**
+ * Lists, for the audit, the transactions that are ended by a client other than their own producer.
+ */
 final class TransactionChanges implements Auditor {
   private final Transactions transactions;
 
@@ -63,7 +65,10 @@ final class TransactionChanges implements Auditor {
     };
   }
 
-  /** CONCURRENT_TRANSACTIONS says that the markers of the abort are under way. */
+  /**
+   * Builds the audit entry for a transaction aborted by InitProducerId. CONCURRENT_TRANSACTIONS
+   * counts as success, because it means that the abort markers are being written.
+   */
   private static Change abort(String id, InitProducerIdResponseData response) {
     Errors error = Errors.forCode(response.errorCode());
     return new Change(

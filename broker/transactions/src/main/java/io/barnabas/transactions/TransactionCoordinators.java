@@ -29,7 +29,10 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The coordinators of transactions, on this node and on others. */
+/**
+ * The client through which a broker queries the transaction coordinators, on this node and on
+ * others.
+ */
 public final class TransactionCoordinators
     implements CoordinatorLink, KnownTransactions, AutoCloseable {
   /** The beginning of the client id with which nodes ask coordinators. */
@@ -109,7 +112,10 @@ public final class TransactionCoordinators
     return nodes;
   }
 
-  /** Adds all transactions that a node has listed. */
+  /**
+   * Describes the transactions that a node has listed, and adds each with its partitions to the
+   * queue.
+   */
   private CompletableFuture<Void> describe(
       int node, ListTransactionsResponseData listed, Queue<Known> known) {
     check(listed.errorCode());

@@ -61,7 +61,7 @@ public final class TransactionSettings {
           .nearest(given -> given > 0 ? Math.max(given, MIB) : given)
           .doc(HIGH, "The segment size of __transaction_state.");
 
-  /** For the node's catalog. */
+  /** The declarations of the transaction settings, for the node's catalog of settings. */
   public static final Declarations ALL = DECLARE.build();
 
   private TransactionSettings() {}

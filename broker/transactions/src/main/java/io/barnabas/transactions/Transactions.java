@@ -26,7 +26,10 @@ record Transactions(
     Supplier<ClusterImage> images,
     Coordinator<TransactionsState, TransactionCommand> coordinator,
     ProducerIds producerIds) {
-  /** As {@link TransactionCommand.Initialise}. */
+  /**
+   * Submits InitProducerId for a transactional ID, and returns the producer's new ID and epoch or
+   * an error. See {@link TransactionCommand.Initialise}.
+   */
   CompletableFuture<ProducerResult> initialise(
       String id, int timeoutMs, Optional<Producer> has, String user) {
     return submitWithProducerId(newId -> {
@@ -35,7 +38,10 @@ record Transactions(
     });
   }
 
-  /** As {@link TransactionCommand.End}. */
+  /**
+   * Submits the commit or abort of a producer's transaction, and returns the result once the
+   * decision is replicated. See {@link TransactionCommand.End}.
+   */
   CompletableFuture<ProducerResult> end(
       String id, Producer producer, boolean commits, int clientVersion) {
     return submitWithProducerId(newId ->
@@ -43,8 +49,8 @@ record Transactions(
   }
 
   /**
-   * Draws a new producer id only if the coordinator asks for one. Few commands need it, and an
-   * unused id is lost.
+   * Submits a command without a new producer ID, and again with one if the coordinator needs it.
+   * Few commands do, and an ID allocated in advance would be wasted.
    */
   private CompletableFuture<ProducerResult> submitWithProducerId(
       Function<OptionalLong, CompletableFuture<ProducerResult>> submit) {
@@ -57,9 +63,8 @@ record Transactions(
   }
 
   /**
-   * Submits a command to the coordinator.
-   *
-   * @return fails as {@link Coordinator#submit}
+   * Submits a command to this node's transaction coordinator. The future fails if this node does
+   * not coordinate the transactional ID, or the change cannot be replicated.
    */
   <A> CompletableFuture<A> submit(TransactionCommand command) {
     return ifServed(() -> coordinator.submit(command.id(), command));
@@ -70,9 +75,10 @@ record Transactions(
   }
 
   /**
-   * Looks at the partition that coordinates a transactional id.
-   *
-   * @throws org.apache.kafka.common.errors.ApiException as {@link Coordinator#read}
+   * Applies the reader to the replicated state of the {@code __transaction_state} partition that
+   * stores a transactional ID.
+   * @throws org.apache.kafka.common.errors.ApiException if this node is not its coordinator or is
+   * still loading
    */
   <R> R read(String id, Function<TransactionsState, R> reader) {
     if (!isServed()) {
@@ -82,15 +88,18 @@ record Transactions(
   }
 
   /**
-   * Looks at all partitions that this node coordinates.
-   *
-   * @throws org.apache.kafka.common.errors.ApiException as {@link Coordinator#readAll}
+   * Applies the reader to the replicated state of each {@code __transaction_state} partition that
+   * this node leads.
+   * @throws org.apache.kafka.common.errors.ApiException if a partition is still loading
    */
   <R> List<R> readAll(Function<TransactionsState, R> reader) {
     return isServed() ? coordinator.readAll(reader) : List.of();
   }
 
-  /** A topic that would forget transactions is replaced before they begin. */
+  /**
+   * Returns whether {@code __transaction_state} exists with settings that keep its records. A topic
+   * with other settings is replaced before any transaction begins.
+   */
   private boolean isServed() {
     return TransactionTopic.find(images.get()).isPresent();
   }

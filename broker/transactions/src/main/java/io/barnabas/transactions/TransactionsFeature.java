@@ -44,12 +44,18 @@ import org.apache.kafka.common.protocol.Errors;
  * transactions.
  */
 public final class TransactionsFeature implements Feature {
-  /** The limit for each partition of the topic. Commands wait in the queue only briefly. */
+  /**
+   * The maximum number of commands queued for each partition of {@code __transaction_state}.
+   * Commands normally wait only briefly.
+   */
   private static final int MAX_QUEUED = 10_000;
 
   private static final int QUORUM_TIMEOUT_MS = 1_000;
 
-  /** Well below the largest batch that a topic takes by default. */
+  /**
+   * The size limit of a batch that the coordinator appends. It is well below a topic's default
+   * {@code max.message.bytes}.
+   */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
 
   /** How long a change may take to be replicated. Clients ask again after that. */
@@ -66,7 +72,6 @@ public final class TransactionsFeature implements Feature {
   private final MarkerQueues markers;
   private final Coordinator<TransactionsState, TransactionCommand> coordinator;
 
-  /** Coordinates no transaction before it starts. */
   public TransactionsFeature(
       World world,
       NodeSettings settings,
@@ -124,7 +129,10 @@ public final class TransactionsFeature implements Feature {
         Route.betweenNodes(allocateProducerIds(new BrokerRequests(controller))));
   }
 
-  /** The active controller gives a broker a block of producer ids. */
+  /**
+   * Returns the handler of AllocateProducerIds, by which the active controller gives a broker a
+   * block of producer IDs.
+   */
   private static Handler<AllocateProducerIdsRequestData> allocateProducerIds(
       BrokerRequests requests) {
     return Handler.of(

@@ -132,8 +132,9 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
   }
 
   /**
-   * The transactions of the request's producers that the caller may not describe. There are none if
-   * a coordinator does not respond, because an abort by hand must stay possible during its outage.
+   * Returns the transactions of the request's producers that the caller may not describe, whose
+   * markers are refused. Returns none if a coordinator does not respond, so that a manual abort
+   * stays possible during an outage.
    */
   private List<Known> hiddenTransactions(WriteTxnMarkersRequestData request, Call call) {
     if (isFromCoordinator(call) || request.markers().isEmpty()) {
@@ -197,7 +198,10 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     }
   }
 
-  /** The coordinator of transactions knows the errors of partitions, not those of groups. */
+  /**
+   * Converts the outcome of a marker write in {@code __consumer_offsets} to an error code. Group
+   * coordinator errors become NOT_LEADER_OR_FOLLOWER, which the transaction coordinator retries.
+   */
   private static Errors error(@Nullable Throwable failure) {
     Errors error = failure == null ? Errors.NONE : FutureFailures.error(failure);
     return switch (error) {
@@ -207,7 +211,9 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     };
   }
 
-  /** One marker in one partition. Any thread may set its outcome. */
+  /**
+   * The pending write of one transaction marker to one partition. Any thread may set its outcome.
+   */
   private static final class Writing implements AppendListener {
     private final WritableTxnMarkerPartitionResult result;
     private final Countdown countdown;

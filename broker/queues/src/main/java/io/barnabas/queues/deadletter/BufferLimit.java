@@ -1,33 +1,42 @@
 package io.barnabas.queues.deadletter;
 
 /**
- * The size of each buffer of one write. A write begins with small buffers, and begins again with
- * larger ones if it meets a large batch or record.
- *
- * @param maxBytes the size at which one write takes the heap of all
+ * The size limit for each buffer of one dead letter write. A write starts with small buffers, and
+ * restarts with larger ones if it meets a large batch or record.
+ * @param maxBytes the largest buffer size, at which one write uses the whole heap share for dead
+ * letters
  */
 record BufferLimit(int bytes, int maxBytes) {
-  /** The source batch, two of its codec, one record, the dead letters' batch, and the request. */
+  /**
+   * The number of buffers that a dead letter write needs: the source batch, two for decompression,
+   * one record, the outgoing batch, and the request.
+   */
   static final int BUFFERS = 6;
 
   private static final int INITIAL_BYTES = 256 << 10;
 
-  /** Even a small heap copies all records that a topic accepts by default. */
+  /**
+   * The minimum for the largest buffer size, so that even a small heap can copy any record that a
+   * topic accepts by default.
+   */
   private static final int LOWEST_MAX_BYTES = 2 << 20;
 
-  /** Nodes refuse requests that are much larger. */
+  /** The maximum for the largest buffer size, because nodes refuse much larger requests. */
   private static final int HIGHEST_MAX_BYTES = 96 << 20;
 
-  /** The limit for a first attempt, if all writes together may take so much heap. */
+  /**
+   * Returns the buffer limit for the first attempt of a write, given the heap that all dead letter
+   * writes may use together.
+   */
   static BufferLimit initial(long heapBytes) {
     return new BufferLimit(
         INITIAL_BYTES, Math.clamp(heapBytes / BUFFERS, LOWEST_MAX_BYTES, HIGHEST_MAX_BYTES));
   }
 
   /**
-   * Returns true if so many bytes fit now, and false if they never will.
-   *
-   * @throws ExceededException if they fit only with a higher limit
+   * Returns true if the given size fits the current buffers, and false if it exceeds even the
+   * largest allowed buffer.
+   * @throws ExceededException if it would fit after raising the limit
    */
   boolean admits(long neededBytes) throws ExceededException {
     if (neededBytes > bytes && neededBytes <= maxBytes) {
@@ -36,12 +45,15 @@ record BufferLimit(int bytes, int maxBytes) {
     return neededBytes <= bytes;
   }
 
-  /** Rounds up to a power of two, so that a write begins again only a few times. */
+  /**
+   * Returns a limit that fits the given size, rounded up to a power of two so that a write restarts
+   * only a few times.
+   */
   BufferLimit raisedTo(int neededBytes) {
     return new BufferLimit(Math.min(2 * Integer.highestOneBit(neededBytes), maxBytes), maxBytes);
   }
 
-  /** The write needs larger buffers. */
+  /** Signals that a dead letter write must restart with larger buffers. */
   static final class ExceededException extends Exception {
     private final int neededBytes;
 

@@ -26,10 +26,9 @@ final class DeadLetterBatches {
   private OptionalLong lastDoneOffset = OptionalLong.empty();
 
   /**
-   * Has no batch yet.
-   *
-   * @param fullBytes only a batch of a single dead letter is larger
-   * @param sender returns when the batch is acknowledged
+   * Creates an empty batcher.
+   * @param fullBytes the batch size limit, which only a batch with a single dead letter may exceed
+   * @param sender sends a batch, and returns when it is acknowledged
    */
   DeadLetterBatches(Clock clock, int fullBytes, Consumer<MemoryRecords> sender) {
     this.clock = clock;
@@ -60,7 +59,7 @@ final class DeadLetterBatches {
     lastOffset = offset;
   }
 
-  /** Passes a source offset that gets no dead letter. */
+  /** Marks a source offset as handled without adding a dead letter for it. */
   void skip(long offset) {
     lastOffset = offset;
   }

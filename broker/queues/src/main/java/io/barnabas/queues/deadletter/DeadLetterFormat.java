@@ -22,7 +22,10 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 record DeadLetterFormat(String group, TopicIdPartition source, int maxBatchBytes) {
   private static final String PREFIX = "__dlq.errors.";
 
-  /** Leaves out the key and value if the record does not fit, and then also its headers. */
+  /**
+   * Builds the dead letter for a source record. If it would exceed the batch size limit, the key
+   * and value are omitted, and then also the record's headers.
+   */
   SimpleRecord deadLetter(
       long offset, StateRange range, SourceTransaction transaction, RecordCopy record) {
     SimpleRecord letter = build(offset, range, transaction, record);
@@ -62,7 +65,10 @@ record DeadLetterFormat(String group, TopicIdPartition source, int maxBatchBytes
         headers.toArray(Header[]::new));
   }
 
-  /** Programs may match Kafka's values of this header. State that Kafka wrote has no cause. */
+  /**
+   * Returns the text of the dead letter's message header for a cause, using Kafka's wording because
+   * applications may match it. Returns empty for state written by Kafka, which has no cause.
+   */
   private static Optional<String> message(DeadLetterCause cause) {
     return switch (cause) {
       case REJECTED -> Optional.of("Offset rejected by client.");

@@ -20,11 +20,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Produces one batch at a time with acks=all. Another broker applies the ACLs and quotas of the
- * nodes' principal to it.
+ * Produces dead letters one batch at a time with acks=all. If the target is on another broker, the
+ * ACLs and quotas of the nodes' principal apply.
  */
 final class DeadLetterProducer implements AutoCloseable {
-  /** It names topics by id, so a topic that was recreated without the opt-in gets nothing. */
+  /**
+   * The Produce version for dead letters. It identifies topics by ID, so a topic that was recreated
+   * without opting in to dead letters receives none.
+   */
   private static final short VERSION = 13;
 
   private static final int REPLICATION_TIMEOUT_MS = 10_000;
@@ -33,7 +36,10 @@ final class DeadLetterProducer implements AutoCloseable {
   private final World world;
   private final InternalClient.Brokers brokers;
 
-  /** A throttling broker reads the next request late. A timeout then would cause duplicates. */
+  /**
+   * The time until which the target broker throttles this producer. It extends the next request's
+   * timeout, because a premature timeout would cause duplicates.
+   */
   private long throttledUntilNanos;
 
   DeadLetterProducer(World world, InternalClient client) {
@@ -42,7 +48,10 @@ final class DeadLetterProducer implements AutoCloseable {
     throttledUntilNanos = world.clock().nanoTime();
   }
 
-  /** Waits for the acknowledgement, or throws an ApiException with a message for the operator. */
+  /**
+   * Produces a batch of dead letters and waits for its acknowledgement. Throws an ApiException with
+   * advice for the operator if it fails.
+   */
   void send(DeadLetterTopics.Target target, MemoryRecords batch) {
     ProduceRequestData request =
         new ProduceRequestData().setAcks((short) -1).setTimeoutMs(REPLICATION_TIMEOUT_MS);
@@ -103,7 +112,7 @@ final class DeadLetterProducer implements AutoCloseable {
     };
   }
 
-  /** Any thread may call this. */
+  /** Closes the producer's connections. Any thread may call this. */
   @Override
   public void close() {
     brokers.close();

@@ -39,7 +39,10 @@ import org.apache.kafka.common.protocol.Errors;
 final class DeadLetterTopics {
   private static final int CREATE_TIMEOUT_MS = 5_000;
 
-  /** Compression adds less than this many bytes to random data, plus one byte in this many. */
+  /**
+   * Bounds how much compression can enlarge incompressible data: by at most this many bytes, plus
+   * one byte for every this many.
+   */
   private static final int CODEC_OVERHEAD = 64;
 
   private final World world;
@@ -58,7 +61,11 @@ final class DeadLetterTopics {
     this.client = client;
   }
 
-  /** Throws an ApiException with a message for the operator if the topic cannot be used now. */
+  /**
+   * Returns the dead letter partition for a source partition, after checking the topic's name and
+   * opt-in and creating it if allowed. Throws an ApiException with advice for the operator if the
+   * topic cannot be used now.
+   */
   Target target(String name, TopicIdPartition source) {
     NodeSettings node = settings.asOf(images.get());
     checkName(name, source.topic(), node.get(ShareSettings.DEAD_LETTER_PREFIX));

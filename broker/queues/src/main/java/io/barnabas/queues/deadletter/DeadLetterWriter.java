@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
 
-  /** After this time a write begins no further record, so that other partitions get their turn. */
+  /**
+   * The time slice of one dead letter write. After it the write starts no further record, so that
+   * other partitions get their turn.
+   */
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Clock clock;
@@ -76,7 +79,8 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
             new DeadLetterFormat(key.group(), source.id(), target.maxBatchBytes()),
             batches);
       } catch (BufferLimit.ExceededException e) {
-        // A write that waited for more heap while it holds some could block the others forever.
+        // Releases the lease before retrying, because waiting for more heap while holding some
+        // could deadlock with other writes.
         limit = limit.raisedTo(e.neededBytes());
       }
     }

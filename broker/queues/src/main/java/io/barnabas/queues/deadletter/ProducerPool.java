@@ -16,14 +16,17 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Bounds the writes of a node in number and in bytes, and admits them in the order of their
- * arrival. Each gets a producer of its own, so that a slow topic does not delay the responses for
- * others. Thread-safe.
+ * Limits a node's concurrent dead letter writes in number and in buffer bytes, and admits them in
+ * order of arrival. Each write gets its own producer, so that a slow topic does not delay others.
+ * Thread-safe.
  */
 final class ProducerPool implements AutoCloseable {
   private static final int MAX_PRODUCERS = 8;
 
-  /** So that a dead letter topic that hangs leaves producers to the others. */
+  /**
+   * Limits the concurrent writes to one dead letter topic, so that a stalled topic cannot occupy
+   * all producers.
+   */
   private static final int MAX_LEASES_PER_TOPIC = 4;
 
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -33,7 +36,7 @@ final class ProducerPool implements AutoCloseable {
   private final Monitor monitor;
   private final HeapAllowance heap;
 
-  // Under the monitor.
+  // Guarded by monitor.
   private final List<DeadLetterProducer> all = new ArrayList<>();
   private final Deque<DeadLetterProducer> idle = new ArrayDeque<>();
   private final Deque<Ticket> waitingTickets = new ArrayDeque<>();
@@ -52,7 +55,10 @@ final class ProducerPool implements AutoCloseable {
 
   private record Ticket(long number, String topic) {}
 
-  /** A producer and the heap for one write. */
+  /**
+   * The producer and the heap reservation for one dead letter write. Closing it returns both to the
+   * pool.
+   */
   record Lease(DeadLetterProducer producer, Runnable release) implements AutoCloseable {
     @Override
     public void close() {
@@ -108,7 +114,8 @@ final class ProducerPool implements AutoCloseable {
   }
 
   private boolean hasSpaceFor(int bytes) {
-    // If no other write has heap to give back, waiting would only hold up the smaller ones.
+    // If no other write holds heap to release, this one does not wait for heap, which would only
+    // delay smaller writes.
     return bytes <= freeBytes
         && all.size() - idle.size() < MAX_PRODUCERS
         && (leasedTopics.isEmpty() || heapBytes(bytes) <= heap.freeBytes());

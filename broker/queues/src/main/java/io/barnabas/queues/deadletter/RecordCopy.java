@@ -13,9 +13,12 @@ record RecordCopy(
     Optional<Omission> omission) {
   /** Why a dead letter lacks parts of its record. */
   enum Omission {
-    /** The dead letter topic or the broker's heap has no space for them. */
+    /**
+     * The omitted parts exceed the dead letter topic's batch size limit or the broker's buffer
+     * limit.
+     */
     TOO_LARGE,
-    /** The batch has its checksum, but its records cannot be decoded. */
+    /** The source batch has a valid checksum, but its records cannot be decoded. */
     UNREADABLE,
     /** Retention, compaction or a truncation has removed the record. */
     DELETED
@@ -25,7 +28,10 @@ record RecordCopy(
     return new RecordCopy(Optional.empty(), Optional.empty(), List.of(), Optional.of(reason));
   }
 
-  /** A record whose key and value are too large. */
+  /**
+   * Returns a copy that has only the record's headers, marked as having omitted a key and value
+   * that were too large.
+   */
   static RecordCopy onlyHeaders(List<Header> headers) {
     return new RecordCopy(
         Optional.empty(), Optional.empty(), headers, Optional.of(Omission.TOO_LARGE));

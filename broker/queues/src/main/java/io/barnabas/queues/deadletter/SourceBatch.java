@@ -30,10 +30,13 @@ import org.slf4j.LoggerFactory;
 final class SourceBatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourceBatch.class);
 
-  /** The heap of a header's objects. In a batch, a header may take only two bytes. */
+  /**
+   * The estimated heap use of one parsed record header, which may take as little as two bytes in
+   * the batch.
+   */
   private static final int HEADER_OBJECT_BYTES = 192;
 
-  /** The byte of an LZ4 frame that has the size of its blocks. */
+  /** The position of the byte in an LZ4 frame that encodes its block size. */
   private static final int LZ4_BLOCK_DESCRIPTOR = 5;
 
   private final TopicPartition partition;
@@ -46,10 +49,13 @@ final class SourceBatch implements AutoCloseable {
   private boolean isUnreadable;
   private int remainingRecords;
 
-  /** The record whose key is next in the stream, or -1 between two records. */
+  /**
+   * The offset of the record whose key is next in the stream, or -1 if the stream is between two
+   * records.
+   */
   private long currentOffset = -1;
 
-  /** The heap that the current record takes. */
+  /** The estimated heap use of the fields copied so far from the current record. */
   private long keptBytes;
 
   private boolean isTooLarge;
@@ -69,7 +75,11 @@ final class SourceBatch implements AutoCloseable {
     return BatchFormat.lastOffset(bytes, 0);
   }
 
-  /** As {@link SourceRecords#at}. */
+  /**
+   * Returns a copy of the record at an offset, or empty for a transaction marker. A deleted,
+   * unreadable or oversized record yields a copy that says why it is omitted. Offsets must be
+   * requested in ascending order.
+   */
   Optional<RecordCopy> at(long offset) throws BufferLimit.ExceededException {
     if (offset < baseOffset()) {
       return Optional.of(RecordCopy.omitted(Omission.DELETED));
@@ -111,7 +121,10 @@ final class SourceBatch implements AutoCloseable {
     return Optional.of(seek(stream, offset) ? copy(stream) : RecordCopy.omitted(Omission.DELETED));
   }
 
-  /** The size that the codec's two buffers need. LZ4 has only one block, which may take both. */
+  /**
+   * Returns the size that each of the decompressor's two buffers needs. LZ4 uses a single block,
+   * which is counted as half in each.
+   */
   private static long codecBufferBytes(CompressionType codec, ByteBuffer packed) {
     return codec == CompressionType.LZ4
         ? (256L << (2 * ((packed.get(LZ4_BLOCK_DESCRIPTOR) >> 4) & 7))) / 2
@@ -163,7 +176,10 @@ final class SourceBatch implements AutoCloseable {
         : new RecordCopy(key, value, headers, Optional.empty());
   }
 
-  /** Empty if the field is null, or if it is skipped as too large. */
+  /**
+   * Reads a length-prefixed record field. Returns empty if the field is null, or if it is skipped
+   * because it exceeds the buffer limit.
+   */
   private Optional<ByteBuffer> field(DataInputStream in, int objectBytes)
       throws IOException, BufferLimit.ExceededException {
     int length = ByteUtils.readVarint(in);

@@ -33,8 +33,9 @@ final class SourceRecords implements AutoCloseable {
   }
 
   /**
-   * The record at an offset; empty for a transaction marker. A failed disk is an ApiException and
-   * no omission, because the next leader can read the record.
+   * Reads the record at an offset from the log, or returns empty for a transaction marker. A disk
+   * failure throws an ApiException instead of omitting the record, because the next leader can
+   * still read it.
    */
   Optional<RecordCopy> at(long offset) throws BufferLimit.ExceededException {
     if (batch != null && offset <= batch.lastOffset()) {
@@ -88,7 +89,10 @@ final class SourceRecords implements AutoCloseable {
     }
   }
 
-  /** Of the record that {@link #at} has just returned. */
+  /**
+   * Returns the transaction state of the record at this offset, which {@link #at} must have just
+   * returned.
+   */
   SourceTransaction transactionAt(long offset) {
     return batch == null || offset < batch.baseOffset() ? SourceTransaction.UNKNOWN : transaction;
   }

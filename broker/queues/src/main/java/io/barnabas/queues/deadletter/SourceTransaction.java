@@ -13,7 +13,10 @@ enum SourceTransaction {
   /** The record is above the last stable offset, so its transaction may still be open. */
   UNKNOWN;
 
-  /** Of a batch from a read with this limit. */
+  /**
+   * Returns the transaction state of a batch, from the aborted transactions of the read that
+   * returned it. It is unknown unless that read stopped at the last stable offset.
+   */
   static SourceTransaction of(ByteBuffer batch, ReplicaRead read, ReadLimit upTo) {
     if ((BatchFormat.attributes(batch, 0) & BatchFormat.TRANSACTIONAL) == 0) {
       return NONE;

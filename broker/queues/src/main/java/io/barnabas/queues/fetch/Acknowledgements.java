@@ -19,13 +19,15 @@ import org.apache.kafka.common.requests.ApiError;
  * are durable.
  */
 final class Acknowledgements {
-  /** Outlasts the failover of a share coordinator, but not a client's request timeout. */
+  /**
+   * How long a request waits for its acknowledgements to be stored. It is longer than a share
+   * coordinator's failover, and shorter than a client's request timeout.
+   */
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * A range as both APIs send it.
-   *
-   * @param types one for all offsets, or one for each
+   * A range of acknowledged offsets, as ShareFetch and ShareAcknowledge send it.
+   * @param types either one acknowledgement type for all offsets, or one for each offset
    */
   record Batch(long firstOffset, long lastOffset, List<Byte> types) {}
 

@@ -21,19 +21,19 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 
 /**
- * One ShareFetch's search for records: it waits in the lines of its session's partitions until one
- * delivers. For one thread at a time.
+ * Finds records for one ShareFetch request. It joins the queue of waiting fetches at each partition
+ * of its session, until one delivers records or the wait ends. Used by one thread at a time.
  */
 final class RecordSearch {
   /**
-   * A fetch with a shorter MaxWaitMs still waits so long for a state write; it would never get
-   * records otherwise.
+   * How long beyond its MaxWaitMs a fetch may wait for the state write that lets it acquire
+   * records. Otherwise a fetch with a short wait would never get any.
    */
   private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The limits of the request. */
+  /** The record, byte and wait limits of a ShareFetch request. */
   record Wanted(Acquisition.Limits records, int minBytes, int maxBytes, int maxWaitMs) {}
 
   private final ShareFetchContext parts;
@@ -65,8 +65,8 @@ final class RecordSearch {
   }
 
   /**
-   * Finds the partitions. Called before the request's acknowledgements are applied, so that their
-   * writes count for the claims.
+   * Opens the session's share partitions and creates this fetch's claim on each. It must run before
+   * the request's acknowledgements are applied, so that their state writes also confirm the claims.
    */
   void begin() {
     List<SharePartitionKey> keys = session.beginFetch(signal);
@@ -82,7 +82,10 @@ final class RecordSearch {
     }
   }
 
-  /** Starts the state writes of the first partitions that can fill the response. */
+  /**
+   * Requests the leadership-confirming state write for as many partitions as have enough available
+   * records to fill the response.
+   */
   void requestConfirmations() {
     long missing = wanted.records().maxRecords();
     for (FetchClaim claim : claims.values()) {
@@ -127,7 +130,11 @@ final class RecordSearch {
     return claims.values().stream().anyMatch(FetchClaim::awaitsConfirmation) ? POLL_NANOS : 0;
   }
 
-  /** Waits outside the lines, where it would hold up fetches that take less. */
+  /**
+   * Waits until the partitions have the request's MinBytes available, or its deadline passes. The
+   * fetch does not join the queues of waiting fetches yet, where it would block those that ask for
+   * less.
+   */
   private void awaitMinBytes() {
     long beganNanos = clock.nanoTime();
     while (wanted.minBytes() > 1 && !hasError && !signal.isClosed()) {
@@ -195,8 +202,8 @@ final class RecordSearch {
   private void fail(SharePartitionKey key, ApiException failure) {
     response.failed(key, failure);
     Optional.ofNullable(claims.remove(key)).ifPresent(FetchClaim::close);
-    // Clients fetch again at once, which does not help while the heap, a batch or a disk is
-    // missing.
+    // These errors do not end the wait, because clients would refetch at once while the heap, a
+    // batch or a disk is still missing.
     hasError |=
         !(failure instanceof ReplicaNotAvailableException
             || failure instanceof KafkaStorageException);

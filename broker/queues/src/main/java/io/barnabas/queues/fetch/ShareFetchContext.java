@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a node that ShareFetch and ShareAcknowledge use.
- *
+ * The node's components that the ShareFetch and ShareAcknowledge handlers use.
  * @param waitingFetches counts the fetches that have no response yet
  */
 public record ShareFetchContext(
@@ -32,8 +31,7 @@ public record ShareFetchContext(
   private static final Logger LOG = LoggerFactory.getLogger(ShareFetchContext.class);
 
   /**
-   * The name of a topic that the client may read.
-   *
+   * Returns the name of a share partition's topic, after checking that the client may read it.
    * @throws ApiException UNKNOWN_TOPIC_ID or TOPIC_AUTHORIZATION_FAILED
    */
   String readableTopic(SharePartitionKey key, Call call) {
@@ -60,7 +58,10 @@ public record ShareFetchContext(
         .isPresent();
   }
 
-  /** The leader that a client should turn to after an error. */
+  /**
+   * Returns the partition's current leader for the response if the error says that this broker is
+   * not the leader, and otherwise empty.
+   */
   Optional<CurrentLeaders.Leader> redirect(SharePartitionKey key, Errors error, Call call) {
     return error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH
         ? Optional.of(
@@ -70,7 +71,8 @@ public record ShareFetchContext(
   }
 
   /**
-   * Responds from a thread of its own, so that the connection's thread notices if the client goes.
+   * Builds and sends the response on a new virtual thread, so that the connection's thread stays
+   * free to notice a disconnect.
    */
   void respondLater(Call call, Supplier<ApiMessage> work) {
     context

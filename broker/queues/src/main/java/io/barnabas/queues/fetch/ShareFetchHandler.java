@@ -95,7 +95,10 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
         });
   }
 
-  /** Returns the pause. That for a response with records falls on the next fetch. */
+  /**
+   * Charges a response's bytes to the client's quota, and returns the throttle time in nanoseconds.
+   * Only a fetch that was already throttled is paused; the bytes charged now delay the next fetch.
+   */
   private static long charge(Quota quota, long connectionId, long owedNanos, int bytes) {
     if (owedNanos > 0) {
       return quota.pause(owedNanos);
@@ -132,7 +135,10 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     return session;
   }
 
-  /** A request names a partition without acknowledgements only to add it to the session. */
+  /**
+   * Waits briefly for this node to open the replicas of the partitions that a request adds to its
+   * session, which are those listed without acknowledgements.
+   */
   private static void awaitAdded(
       ShareFetchContext parts, ShareFetchRequestData request, Call call) {
     ReplicaLookup lookup =
@@ -213,7 +219,10 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     return acknowledgements;
   }
 
-  /** A client that gets no session asks again at once, so it hears of that only after its wait. */
+  /**
+   * Responds to a ShareFetch with a top-level error. SHARE_SESSION_LIMIT_REACHED is delayed by the
+   * request's maximum wait, because the client would retry at once.
+   */
   private static void refuse(
       ShareFetchContext parts, ApiException reason, int maxWaitMs, Call call) {
     Errors error = Errors.forException(reason);

@@ -85,7 +85,7 @@ final class ShareFetchResponseBuilder {
     return response.setAcquisitionLockTimeoutMs(lockDurationMs);
   }
 
-  /** Releases the files of a response that will not be sent. */
+  /** Releases the segment files held by a response that will not be sent. */
   void discard() {
     files.forEach(StoredRecords::close);
   }

@@ -20,10 +20,13 @@ import org.apache.kafka.common.Uuid;
 
 /** The partitions that one member fetches from this broker. Thread-safe. */
 final class ShareSession {
-  /** With the thread of a waiting fetch. */
+  /** The estimated heap use of a share session, including the thread of a waiting fetch. */
   private static final int SESSION_BYTES = 2_048;
 
-  /** With its part of a waiting fetch. */
+  /**
+   * The estimated heap use of one partition in a share session, including its part of a waiting
+   * fetch.
+   */
   private static final int PARTITION_BYTES = 400;
 
   record Key(String group, String member) {}
@@ -35,8 +38,11 @@ final class ShareSession {
   private final Supplier<ShareGroupConfig> config;
   private final Monitor lock;
 
-  // Under the lock.
-  /** With the share partition that counts the member, once a fetch has found it. */
+  // Guarded by lock.
+  /**
+   * The session's partitions, each with the loaded share partition that the member has joined, once
+   * a fetch has opened it.
+   */
   private final LinkedHashMap<SharePartitionKey, Optional<SharePartition>> fetched =
       new LinkedHashMap<>();
 
@@ -75,7 +81,7 @@ final class ShareSession {
     return lock.locked(fetched::size);
   }
 
-  /** Counts a request; false unless it has the next epoch. */
+  /** Advances the session epoch if the request has the expected one, and returns whether it had. */
   boolean advance(int epoch) {
     return lock.locked(() -> {
       if (epoch != nextEpoch) {
@@ -87,11 +93,10 @@ final class ShareSession {
   }
 
   /**
-   * Adds and removes partitions. If the heap has no space for them, the caller must close the
-   * session.
-   *
-   * <p>A client may know a topic before this broker does, so the session keeps partitions that it
-   * cannot read. As they may be made up, they have a lower limit.
+   * Adds partitions to the session and removes forgotten ones. Returns false if the heap has no
+   * space for them, in which case the caller must close the session.
+   * <p>Unknown or unauthorized partitions are kept, because a client may learn of a topic before
+   * this broker does. They have a lower heap limit, since a client can invent any number.
    */
   boolean update(
       List<SharePartitionKey> added,
@@ -132,8 +137,8 @@ final class ShareSession {
   }
 
   /**
-   * Ends the wait of the previous fetch, and returns the partitions, each time with another one
-   * first.
+   * Registers a new fetch, ending the previous one's wait, and returns the session's partitions.
+   * Their order rotates with each fetch, for fairness.
    */
   List<SharePartitionKey> beginFetch(Signal fetch) {
     return lock.locked(() -> {
@@ -147,7 +152,10 @@ final class ShareSession {
     });
   }
 
-  /** Makes the member known to a share partition, and tells whether it is new there. */
+  /**
+   * Adds the session's member to a loaded share partition, and returns whether it had not joined
+   * that instance yet.
+   */
   boolean join(SharePartition partition) {
     return lock.locked(() -> {
       Optional<SharePartition> joined = Optional.of(partition);
@@ -167,7 +175,10 @@ final class ShareSession {
     }
   }
 
-  /** Ends the session, and perhaps releases the member's records. */
+  /**
+   * Ends the session and its waiting fetch, and returns its heap. If {@code release} is true, the
+   * records that the member has acquired are released.
+   */
   void close(boolean release) {
     lock.runLocked(() -> {
       closed = true;

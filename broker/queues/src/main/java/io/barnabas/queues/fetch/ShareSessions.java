@@ -25,7 +25,7 @@ public final class ShareSessions {
   static final int OPENING_EPOCH = 0;
   static final int CLOSING_EPOCH = -1;
 
-  /** The length of a UUID with its dashes. */
+  /** The length limit of a member ID, which is that of a UUID with its dashes. */
   private static final int MAX_MEMBER_ID_CHARACTERS = 36;
 
   private final QueueContext context;
@@ -33,7 +33,7 @@ public final class ShareSessions {
   private final int maxSessions;
   private final Monitor lock;
 
-  // Changed under the lock.
+  // Both maps are changed only under the lock, but read without it.
   private final Map<ShareSession.Key, ShareSession> sessions = new ConcurrentHashMap<>();
   private final Map<Long, Set<ShareSession>> byConnection = new ConcurrentHashMap<>();
 
@@ -45,9 +45,10 @@ public final class ShareSessions {
   }
 
   /**
-   * The session that a request names.
-   *
-   * @throws ApiException if the client may not use it
+   * Validates and authorizes a request's group and member IDs, and returns the key of their share
+   * session.
+   * @throws ApiException if share groups are disabled, an ID is invalid, or the client may not read
+   * the group
    */
   ShareSession.Key admit(@Nullable String group, @Nullable String member, Call call) {
     if (Features.shareVersion(context.images().get()) < 1) {
@@ -91,8 +92,7 @@ public final class ShareSessions {
   }
 
   /**
-   * The session for a further request.
-   *
+   * Returns the existing share session for a follow-up request, and advances its epoch.
    * @throws ApiException SHARE_SESSION_NOT_FOUND or INVALID_SHARE_SESSION_EPOCH
    */
   ShareSession next(ShareSession.Key key, int epoch) {
@@ -128,7 +128,10 @@ public final class ShareSessions {
     return sessions.values().stream().mapToInt(ShareSession::size).sum();
   }
 
-  /** Under the lock, so that it cannot release the records of the member's next session. */
+  /**
+   * Removes and closes a session. The caller must hold the lock, so that this cannot release
+   * records acquired in the member's next session.
+   */
   private void remove(ShareSession session, boolean release) {
     if (sessions.remove(session.key(), session)) {
       Set<ShareSession> others = Objects.requireNonNull(byConnection.get(session.connectionId()));

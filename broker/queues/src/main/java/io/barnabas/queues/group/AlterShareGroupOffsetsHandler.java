@@ -48,7 +48,10 @@ final class AlterShareGroupOffsetsHandler extends Handler<AlterShareGroupOffsets
     }
   }
 
-  /** Returns a topic's part of the response, and collects its valid offsets. */
+  /**
+   * Validates one topic of the request, adds its valid start offsets to the map, and returns the
+   * topic's part of the response.
+   */
   private AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic check(
       AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic topic,
       Access access,

@@ -43,7 +43,10 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
   private final ShareStateStore store;
   private final Replicas replicas;
 
-  /** A group's part of the response, still without its offsets. */
+  /**
+   * One group's part of the response with its stored positions, before the start offsets and lags
+   * are filled in.
+   */
   private record Draft(
       DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup group,
       SharePositions positions) {}
@@ -156,7 +159,10 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
     return topic;
   }
 
-  /** Asks each leader once. A follower's high watermark could miss acknowledged records. */
+  /**
+   * Gets the high watermarks of the groups' partitions from their leaders, with one request per
+   * leader. A follower's high watermark could be behind acknowledged records.
+   */
   private CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(List<Draft> drafts) {
     Set<TopicIdPartition> partitions = new LinkedHashSet<>();
     drafts.forEach(draft -> partitions.addAll(draft.positions().known().keySet()));

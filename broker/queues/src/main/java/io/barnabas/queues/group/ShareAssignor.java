@@ -31,9 +31,9 @@ final class ShareAssignor {
   }
 
   /**
-   * The partitions of each member. The result has an entry for every member.
-   *
-   * @param partitions of topics to which at least one member has subscribed
+   * Computes the partitions of each share group member, by member ID. The result has an entry for
+   * every member.
+   * @param partitions the partitions of topics to which at least one member subscribes
    */
   static Map<String, NavigableSet<PartitionId>> assign(
       SortedMap<String, AssignorInput.Member> members, List<PartitionId> partitions) {

@@ -9,9 +9,12 @@ import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 
-/** The commands for share groups. All but a heartbeat return the {@code Errors}. */
+/**
+ * A group coordinator command for a share group. All except the heartbeat yield an {@code Errors}
+ * value.
+ */
 sealed interface ShareCommand extends GroupCommand.Extension {
-  /** Joins a group, stays in it or leaves it; returns a ShareGroupHeartbeatResponseData. */
+  /** The command for a ShareGroupHeartbeat request. It yields a ShareGroupHeartbeatResponseData. */
   record Heartbeat(ShareGroupHeartbeatRequestData request, Client client) implements ShareCommand {}
 
   record ResetOffsets(String group, SortedMap<PartitionId, Long> startOffsets, Client client)
@@ -21,10 +24,10 @@ sealed interface ShareCommand extends GroupCommand.Extension {
   record DeleteOffsets(String group, List<Uuid> topics, Client client) implements ShareCommand {}
 
   /**
-   * The outcome of a task.
-   *
-   * @param storedEpochs for each change that the share coordinator has decided: its state epoch, or
-   *     the higher one that fenced it
+   * The command that reports back which of a task's initializations and deletions the share
+   * coordinator has completed.
+   * @param storedEpochs for each completed change, its state epoch, or the higher one that fenced
+   * it
    */
   record StateChanged(ShareTask task, Map<PartitionId, Integer> storedEpochs)
       implements ShareCommand {}

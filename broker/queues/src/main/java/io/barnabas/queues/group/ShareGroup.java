@@ -27,14 +27,12 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * A share group, whose members may read the same partition. It has no committed offsets, and never
- * expires. Immutable.
- *
- * @param metadataHash of the partitions that could be assigned in the group's epoch
- * @param topics those with share partitions, subscribed or not
- * @param isDeleting whether the group ends with its last share partition
- * @param waiters the commands that wait for the pending changes. They last as long as the
- *     leadership
+ * The immutable state of a share group, whose members may consume the same partition. It has no
+ * committed offsets, and never expires.
+ * @param metadataHash the hash of the partitions that were assignable at the current group epoch
+ * @param topics the topics in which the group has share partitions, subscribed or not
+ * @param isDeleting whether the group is deleted once the state of its last share partition is
+ * @param waiters the requests that wait for the pending changes; kept only in memory
  */
 record ShareGroup(
     String id,
@@ -44,7 +42,10 @@ record ShareGroup(
     boolean isDeleting,
     PSortedSet<Long> waiters)
     implements EpochGroup<ShareGroup, ShareMember, PartitionId> {
-  /** With a pending change and its entry in a task, so that no deletion needs more heap. */
+  /**
+   * The estimated heap use of one share partition in a group. It includes a pending change and its
+   * task entry, so that a deletion never needs more heap.
+   */
   private static final int PARTITION_BYTES = 160;
 
   private static final int TOPIC_BYTES = 200;
@@ -95,7 +96,7 @@ record ShareGroup(
     return names;
   }
 
-  /** The share partitions whose state exists. */
+  /** Returns the group's partitions whose state the share coordinator has initialized. */
   List<TopicIdPartition> initialized() {
     return topics.values().stream()
         .flatMap(
@@ -103,13 +104,13 @@ record ShareGroup(
         .toList();
   }
 
-  /** The share partitions of a topic, perhaps none. */
+  /** Returns the group's share partitions in a topic, or an empty entry if it has none. */
   ShareTopic topic(TopicImage topic) {
     return topics.getOrDefault(
         topic.id(), ShareTopic.empty(topic.id(), topic.name(), topic.partitions().size()));
   }
 
-  /** The same for the existing topics among these. */
+  /** Returns the group's share partitions for each of the named topics that exists. */
   Stream<ShareTopic> topicsNamed(Set<String> names, ClusterImage image) {
     return names.stream().flatMap(name -> image.topicByName(name).stream()).map(this::topic);
   }
@@ -152,7 +153,7 @@ record ShareGroup(
     return new ShareGroup(id, core, hash, topics, isDeleting, waiters);
   }
 
-  /** A topic without share partitions is dropped. */
+  /** Returns the group with a topic's entry replaced, or removed if it has no share partitions. */
   ShareGroup withTopic(ShareTopic topic) {
     return withTopics(
         topic.size() == 0 ? topics.minus(topic.id()) : topics.plus(topic.id(), topic));

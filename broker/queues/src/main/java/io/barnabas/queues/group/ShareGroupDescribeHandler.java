@@ -39,7 +39,10 @@ final class ShareGroupDescribeHandler extends Handler<ShareGroupDescribeRequestD
     call.respond(response);
   }
 
-  /** A group whose members read a topic that the client may not see is not described at all. */
+  /**
+   * Describes a share group, or returns TOPIC_AUTHORIZATION_FAILED if a member is assigned a topic
+   * that the client may not describe.
+   */
   private DescribedGroup describe(String id, Access access) {
     try {
       DescribedGroup group = ShareReads.describe(groups.coordinator().read(id, all -> all), id);

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Share groups in the group coordinator's machine. Has no state of its own. */
+/** Adds share groups to the group coordinator's state machine. It has no state of its own. */
 public final class ShareGroupExtension implements GroupExtension {
   private final ShareMembership members;
   private final ShareHeartbeats heartbeats;

@@ -24,13 +24,16 @@ public final class ShareGroupTopics implements AutoCloseable {
   private final Supplier<ClusterImage> images;
   private final InternalClient.Brokers brokers;
 
-  /** Connects at the first request. */
+  /** Creates the client, which connects at its first request. */
   public ShareGroupTopics(Supplier<ClusterImage> images, InternalClient client) {
     this.images = images;
     brokers = client.toBrokers(CLIENT_ID, PeerLimits.forClients());
   }
 
-  /** Empty for a group that does not exist. Fails if the coordinator is not available. */
+  /**
+   * Asks the group's coordinator for the names of the topics in which a share group has state. The
+   * result is empty for an unknown group, and the future fails if the coordinator is unavailable.
+   */
   public CompletableFuture<Set<String>> of(String group) {
     ClusterImage image = images.get();
     if (image.topicByName(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {

@@ -22,9 +22,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The group coordinator's APIs for share groups, and their handlers' access to it.
- *
- * @param clients names the sender of a request
+ * The feature that serves the group coordinator's APIs for share groups, and gives their handlers
+ * access to the coordinator.
+ * @param clients gives the client ID and host of a request's sender
  */
 public record ShareGroups(
     Coordinator<GroupsState, GroupCommand> coordinator,
@@ -44,7 +44,10 @@ public record ShareGroups(
         Route.local(new DeleteShareGroupOffsetsHandler(this)).audited(auditor));
   }
 
-  /** The error that refuses a request about a group before the coordinator sees it, or NONE. */
+  /**
+   * Checks that share groups are enabled, that the client is allowed the operation on the group,
+   * and that the group ID is not empty. Returns the error or NONE.
+   */
   Errors check(Call call, AclOperation operation, String group) {
     if (Features.shareVersion(images.get()) < 1) {
       return Errors.UNSUPPORTED_VERSION;
@@ -54,7 +57,10 @@ public record ShareGroups(
     return group.isEmpty() ? Errors.INVALID_GROUP_ID : Errors.NONE;
   }
 
-  /** Submits a change of offsets, and sends the response if it succeeds. */
+  /**
+   * Submits a reset or deletion of a share group's offsets to the coordinator. Sends the prepared
+   * response if it succeeds, and the refusal otherwise.
+   */
   void change(
       Call call,
       String group,

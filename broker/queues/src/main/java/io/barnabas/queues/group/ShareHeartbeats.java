@@ -27,13 +27,16 @@ import org.apache.kafka.common.protocol.Errors;
  * whole step.
  */
 final class ShareHeartbeats {
-  /** The heartbeat interval of a member whose partitions are being initialized. */
+  /** The shortened heartbeat interval of a member whose partitions are being initialized. */
   static final int INITIALIZING_INTERVAL_MS = 100;
 
-  /** Keeps a large group to 50 heartbeats a second, as an initialization may be stuck. */
+  /**
+   * Lengthens the shortened heartbeat interval by this much per member. That limits a group to 50
+   * heartbeats a second in case an initialization is stuck.
+   */
   private static final int INTERVAL_PER_MEMBER_MS = 20;
 
-  /** The length of a UUID with its hyphens. */
+  /** The length limit of a member ID, which is that of a UUID with its hyphens. */
   private static final int MAX_MEMBER_ID_LENGTH = 36;
 
   private final ShareLimits.Lookup lookup;
@@ -79,7 +82,7 @@ final class ShareHeartbeats {
         .setHeartbeatIntervalMs(waits ? Math.min(soonMs, intervalMs) : intervalMs);
   }
 
-  /** The response to a heartbeat that has changed nothing. */
+  /** Builds the ShareGroupHeartbeat error response for an exception. */
   static ShareGroupHeartbeatResponseData refusal(ApiException reason) {
     return new ShareGroupHeartbeatResponseData()
         .setErrorCode(Errors.forException(reason).code())
@@ -105,7 +108,11 @@ final class ShareHeartbeats {
     }
   }
 
-  /** A known member may join again with epoch 0, as it does after it was fenced. */
+  /**
+   * Returns the member that sent a heartbeat, creating it for a join, or throws if it is unknown or
+   * fenced or the group is full. A known member may rejoin with epoch 0, as it does after being
+   * fenced.
+   */
   private static ShareMember sender(
       ShareGroup group, ShareGroupHeartbeatRequestData request, int maxSize) {
     int epoch = request.memberEpoch();
@@ -130,7 +137,10 @@ final class ShareHeartbeats {
     return known;
   }
 
-  /** A field that the request leaves out has not changed. */
+  /**
+   * Returns the member's metadata updated from a heartbeat. Fields that the request omits keep
+   * their values.
+   */
   private static ShareMember.Metadata merged(
       ShareMember.Metadata before, ShareCommand.Heartbeat command) {
     List<String> topics = command.request().subscribedTopicNames();

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A member of a share group. It is never static, and no other member waits for it. */
+/**
+ * A member of a share group. It is never static, and never has to revoke partitions before others
+ * get them.
+ */
 record ShareMember(String id, Metadata metadata, CurrentAssignment<PartitionId> current)
     implements EpochMember<ShareMember, PartitionId> {
   /** What a member has sent about itself. */

@@ -24,7 +24,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 
-/** The members and epochs of share groups. A member reaches its target with its next heartbeat. */
+/**
+ * Manages the members, group epochs and target assignments of share groups. A member receives its
+ * whole target assignment with its next heartbeat.
+ */
 final class ShareMembership extends Membership<ShareGroup, ShareMember, PartitionId> {
   private final ShareLimits.Lookup limits;
 
@@ -46,9 +49,9 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
   }
 
   /**
-   * The group that a command changes. A share group never replaces a group of another type.
-   *
-   * @throws ApiException if there is none, or while it is being deleted
+   * Returns the share group that a command changes, or a new empty one if the ID is unused and
+   * {@code creates} is true.
+   * @throws ApiException if the group is missing, has another type, or is being deleted
    */
   static ShareGroup find(GroupsState state, String id, boolean creates) {
     if (creates && state.group(id).isEmpty()) {
@@ -76,7 +79,10 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
     return retarget(step, group, GroupCause.TOPICS_CHANGED);
   }
 
-  /** Takes the outcome of a task, and assigns the partitions that it has initialized. */
+  /**
+   * Applies the share coordinator's result for a group's pending changes, and assigns the
+   * partitions that are now initialized.
+   */
   void stateChanged(GroupStep step, ShareCommand.StateChanged outcome) {
     String id = outcome.task().group();
     records()
@@ -103,7 +109,10 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
         .toList();
   }
 
-  /** Counts suffice: a topic loses single share partitions only while the group has no members. */
+  /**
+   * Returns a hash of the group's assignable topics and their numbers of initialized partitions.
+   * Counts suffice, because single partitions are only removed while the group has no members.
+   */
   private static long hash(ShareGroup group) {
     List<ShareTopic> topics = assignable(group);
     FieldWriter seen = new FieldWriter();
@@ -131,7 +140,7 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
             .toList());
   }
 
-  /** Gives a member its target. */
+  /** Makes a member's target assignment its current assignment, and returns the updated member. */
   ShareMember reconcile(GroupStep step, ShareGroup group, ShareMember member) {
     int epoch = group.assignmentEpoch();
     if (member.current().isReconciledTo(epoch)) {

@@ -27,7 +27,10 @@ final class ShareOffsetChanges implements Auditor {
     };
   }
 
-  /** The response has the request's topics and partitions in their order, also repeated ones. */
+  /**
+   * Lists the offset resets of an AlterShareGroupOffsets request for the audit. It matches request
+   * and response entries by position, because both have the same order, including duplicates.
+   */
   private static Stream<Change> resets(
       AlterShareGroupOffsetsRequestData request, AlterShareGroupOffsetsResponseData response) {
     String group = "group " + Change.shortened(request.groupId());

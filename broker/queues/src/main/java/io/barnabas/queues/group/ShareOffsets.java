@@ -22,7 +22,10 @@ import org.apache.kafka.common.protocol.Errors;
 final class ShareOffsets {
   private ShareOffsets() {}
 
-  /** Creates the group if it does not exist. Topics that were deleted meanwhile are skipped. */
+  /**
+   * Starts to reset the start offsets of an empty share group, creating the group if necessary.
+   * Topics that were deleted meanwhile are skipped.
+   */
   static void reset(
       GroupStep step, ShareCommand.ResetOffsets command, ClusterImage image, long waiter) {
     ShareGroup before = vacant(ShareMembership.find(step.state(), command.group(), true));

@@ -21,17 +21,23 @@ import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.TreePSet;
 
 /**
- * Tracks which share partitions have a state. A change is first stored with the group as pending,
- * under a new state epoch. A task then takes it to the share coordinator, also after a failover,
- * and its outcome completes the change.
+ * Tracks the initialization and deletion of share partitions' state in the group coordinator. A
+ * change is first stored with the group as pending, under a new state epoch. A task then sends it
+ * to the share coordinator, also after a failover, and the task's result completes the change.
  */
 final class SharePartitionChanges {
-  /** Time for two attempts of a task, and well below a client's request timeout. */
+  /**
+   * How long a request waits for the share coordinator to apply its changes. That allows two
+   * attempts, and is well below a client's request timeout.
+   */
   static final int MAX_WAIT_MS = 12_000;
 
   private SharePartitionChanges() {}
 
-  /** Also above the group's epoch, from which Kafka takes its state epochs. */
+  /**
+   * Returns a new state epoch, higher than any used so far. It is also higher than the group epoch,
+   * from which Kafka derives its state epochs.
+   */
   static int nextStateEpoch(GroupStep step, ShareGroup group) {
     return Math.max(ShareTasks.of(step.state()).lastStateEpoch(), group.epoch()) + 1;
   }
@@ -73,8 +79,8 @@ final class SharePartitionChanges {
             group.withTopic(
                 switch (each.getValue()) {
                   case ShareTask.Delete _ -> topic.withoutPending(number);
-                  // A state that has outlived the records of its group stays, unless an offset is
-                  // given.
+                  // If a newer state survives from an earlier group with this ID, it is kept,
+                  // unless an explicit start offset requires a retry with a higher epoch.
                   case ShareTask.Initialize(int epoch, long offset)
                       when storedEpoch > epoch && offset >= 0 ->
                       topic.withPending(
@@ -122,7 +128,10 @@ final class SharePartitionChanges {
     }
   }
 
-  /** Tells a client that the outcome is unknown. Its changes stay pending. */
+  /**
+   * Responds with COORDINATOR_NOT_AVAILABLE to a request whose changes the share coordinator has
+   * not applied in time. The changes stay pending.
+   */
   static void waitTimedOut(GroupStep step, ShareTimer.Wait timer) {
     ShareGroup group = ShareReads.group(step.state(), timer.group());
     step.keep(group.withWaiters(group.waiters().minus(timer.waiter())));

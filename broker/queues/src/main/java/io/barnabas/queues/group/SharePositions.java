@@ -10,9 +10,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** How far a share group has come in its partitions, according to the share coordinator. */
+/** A share group's progress in its partitions, as summarized by the share coordinator. */
 record SharePositions(Map<TopicIdPartition, StateSummary> summaries) {
-  /** Fails unless the share coordinator responds for all partitions. */
+  /**
+   * Reads the state summaries of a share group's partitions from the share coordinators. The future
+   * fails if any read fails.
+   */
   static CompletableFuture<SharePositions> read(
       ShareStateStore store, String group, List<TopicIdPartition> partitions) {
     Map<TopicIdPartition, CompletableFuture<StateSummary>> asked = new LinkedHashMap<>();

@@ -37,9 +37,8 @@ final class ShareReads {
   }
 
   /**
-   * A share group with its members.
-   *
-   * @throws GroupIdNotFoundException if there is none
+   * Builds the ShareGroupDescribe entry of a share group.
+   * @throws GroupIdNotFoundException if there is no share group with this ID
    */
   static DescribedGroup describe(GroupsState state, String id) {
     ShareGroup group = group(state, id);
@@ -52,7 +51,9 @@ final class ShareReads {
         .setMembers(group.members().values().stream().map(it -> describe(group, it)).toList());
   }
 
-  /** Partitions of deleted topics are left out. */
+  /**
+   * Describes a share group's member and its assignment, leaving out partitions of deleted topics.
+   */
   private static Member describe(ShareGroup group, ShareMember member) {
     List<TopicPartitions> assigned = new ArrayList<>();
     for (var each : PartitionId.byTopic(member.current().assigned().keySet()).entrySet()) {

@@ -21,7 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the pending changes of share groups to the share coordinator. Thread-safe. */
+/**
+ * Sends the pending initializations and deletions of share groups' state to the share coordinator.
+ * Thread-safe.
+ */
 final class ShareStateTasks implements RemoteTasks<GroupsState, GroupCommand, ShareTask> {
   private static final Logger LOG = LoggerFactory.getLogger(ShareStateTasks.class);
   private static final int MAX_LOGGED_GROUPS = 10;
@@ -41,7 +44,10 @@ final class ShareStateTasks implements RemoteTasks<GroupsState, GroupCommand, Sh
     return ShareTasks.of(state).due();
   }
 
-  /** The changes that fail are left out of the outcome, and so stay due. */
+  /**
+   * Sends a task's changes to the share coordinator, waits for them, and returns the command that
+   * reports the results. Failed changes are left out of it, and so are retried.
+   */
   @Override
   public GroupCommand execute(ShareTask task, int leaderEpoch) {
     Map<PartitionId, CompletableFuture<Integer>> sent = new TreeMap<>();
@@ -81,7 +87,10 @@ final class ShareStateTasks implements RemoteTasks<GroupsState, GroupCommand, Sh
     };
   }
 
-  /** The higher epoch that made an initialization fail. Other failures are passed on. */
+  /**
+   * Looks up the higher stored state epoch after an initialization failed with FENCED_STATE_EPOCH.
+   * Any other failure is passed on.
+   */
   private CompletableFuture<Integer> fencingEpoch(
       SharePartitionKey key, int epoch, Throwable failure) {
     CompletableFuture<Integer> failed = CompletableFuture.failedFuture(failure);

@@ -5,11 +5,11 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PSet;
 
 /**
- * The tasks of a partition's share groups.
- *
- * @param lastStateEpoch the highest that any task has had. It outlasts the groups, so that a late
- *     request for a deleted group cannot change a new one with the same id
- * @param due derived from the groups; not in the records
+ * The pending share coordinator tasks of all share groups in one partition of {@code
+ * __consumer_offsets}.
+ * @param lastStateEpoch the highest state epoch used so far. It outlives the groups, so that a late
+ * request for a deleted group cannot change a new group with the same ID
+ * @param due the tasks to run; derived from the groups and not stored
  */
 record ShareTasks(int lastStateEpoch, PSet<ShareTask> due) implements GroupsState.Extension {
   private static final ShareTasks NONE = new ShareTasks(0, HashTreePSet.empty());

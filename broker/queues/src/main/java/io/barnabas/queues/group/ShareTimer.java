@@ -6,9 +6,9 @@ import org.apache.kafka.common.Uuid;
 
 /** The timers of share groups, besides the sessions of their members. */
 sealed interface ShareTimer extends GroupTimer.Extension {
-  /** How long a command waits for the share coordinator. */
+  /** The timeout of a request that waits for the share coordinator to apply its changes. */
   record Wait(String group, long waiter) implements ShareTimer {}
 
-  /** When to drop deleted topics from a group. */
+  /** The timer that removes deleted topics from a share group. */
   record DropTopics(String group, List<Uuid> topics) implements ShareTimer {}
 }

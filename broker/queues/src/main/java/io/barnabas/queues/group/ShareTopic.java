@@ -9,12 +9,12 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * A share group's partitions of one topic, by number. Immutable.
- *
- * @param firstPartitionCount when the group began to use the topic. Later partitions are read from
- *     offset 0
- * @param initialized the partitions that may be assigned
- * @param pending the partitions that wait for the share coordinator. None of them is initialized
+ * A share group's partitions in one topic, by partition number. Immutable.
+ * @param firstPartitionCount the topic's partition count when the group began to use it; partitions
+ * added later are consumed from offset 0
+ * @param initialized the partitions whose state exists, which may be assigned
+ * @param pending the partitions with a change that the share coordinator has yet to apply; none of
+ * them counts as initialized
  */
 record ShareTopic(
     Uuid id,
@@ -26,7 +26,10 @@ record ShareTopic(
     return new ShareTopic(id, name, partitionCount, TreePSet.empty(), TreePMap.empty());
   }
 
-  /** Whether a start offset is decided that the share coordinator may not know yet. */
+  /**
+   * Returns whether a partition has an explicit new start offset that the share coordinator may not
+   * have stored yet.
+   */
   boolean hasPendingOffsets() {
     return pending.values().stream()
         .anyMatch(change -> change instanceof ShareTask.Initialize it && it.startOffset() >= 0);

@@ -22,10 +22,13 @@ import org.pcollections.TreePMap;
 final class ShareTopicFields {
   private static final int TAG = 10_000;
 
-  /** In place of a start offset. */
+  /** The value stored instead of a start offset to mark a pending deletion. */
   private static final long DELETE = Long.MIN_VALUE;
 
-  /** For a partition that Kafka was initializing. Its epoch leaves any existing state as it is. */
+  /**
+   * The pending change assumed for a partition that Kafka recorded as initializing. Its state epoch
+   * of 0 leaves any existing state unchanged.
+   */
   private static final ShareTask.Change RESUME =
       new ShareTask.Initialize(0, ShareTask.Initialize.AUTO_OFFSET);
 
@@ -69,7 +72,10 @@ final class ShareTopicFields {
     }
   }
 
-  /** A topic that Kafka was deleting is dropped: its next initialization replaces what is left. */
+  /**
+   * Reads a ShareGroupStatePartitionMetadata value into the group. A topic that Kafka was deleting
+   * is dropped, because its next initialization replaces any remaining state.
+   */
   static ShareGroup read(FieldReader in, ShareGroup bare) {
     SortedMap<Uuid, ShareTopic> topics = new TreeMap<>();
     readList(in, topics, (topic, number) -> topic.withPending(number, RESUME));

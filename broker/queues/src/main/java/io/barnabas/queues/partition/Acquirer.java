@@ -8,11 +8,11 @@ import io.barnabas.world.Monitor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Passes the batches of one fetch to the window. It takes the share partition's lock for each
- * batch, so that acknowledgements never wait for the disk.
- *
- * @param isWanted whether the share partition and the member's session still exist; called under
- *     the lock
+ * Passes the batches that one fetch reads to the delivery window, to acquire their records. It
+ * takes the share partition's lock separately for each batch, so that acknowledgements never wait
+ * for a disk read.
+ * @param isWanted tests, under the lock, whether the share partition and the member's session still
+ * exist
  */
 record Acquirer(
     Monitor lock,

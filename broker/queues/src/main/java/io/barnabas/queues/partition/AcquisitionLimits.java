@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The members of a share partition, and how many records each may acquire at once. Slow members get
- * equal parts, so that all have work. Fast members get what they finish within one turn, because
- * small parts would only cost them requests. For one thread at a time.
+ * Tracks the members of a share partition, and limits how many records each may acquire per fetch.
+ * Slow members get equal shares, so that all have work. Fast members get as many as they process in
+ * 250 ms, because smaller shares would only cost more requests. Not thread-safe.
  */
 final class AcquisitionLimits {
   private static final long TURN_MS = 250;
@@ -43,7 +43,10 @@ final class AcquisitionLimits {
                 pace.acquiredAtMs(), records * TURN_MS / Math.max(1, nowMs - pace.acquiredAtMs())));
   }
 
-  /** The most records for a member's next fetch, which is one of those that wait. */
+  /**
+   * Returns the maximum number of records that a member's waiting fetch may acquire, or 0 if the
+   * member has left.
+   */
   long of(String member, int maxLocks, long acquirable, int waitingFetches) {
     Pace pace = members.get(member);
     if (pace == null) {

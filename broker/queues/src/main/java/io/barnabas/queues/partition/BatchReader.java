@@ -19,24 +19,33 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Offers a window the batches that it asks for, and collects those from which it acquires records.
- * Only headers are read; the records go from their files to the connection. For one fetch.
+ * Reads the log batches that the delivery window requests for one fetch, and collects those from
+ * which records were acquired. Only batch headers are read; the records are sent from the segment
+ * files to the connection.
  */
 final class BatchReader {
   private static final int READ_BYTES = 1 << 20;
   private static final int HEADER_CHUNK_BYTES = 2 << 10;
 
-  /** Bounds a turn's work where records are scattered or skipped. */
+  /**
+   * Limits the log reads of one fetch in one partition, which bounds its work if the available
+   * records are scattered or skipped.
+   */
   private static final int MAX_READS = 64;
 
-  /** The delivery window, as one fetch sees it. */
+  /**
+   * Chooses the offsets to read for one fetch, and acquires records from the batches that are read.
+   */
   interface Taker {
-    /** The next offset that it wants from this one on; beyond any log if there is none. */
+    /**
+     * Returns the first offset at or after the given one that the fetch may acquire, or
+     * Long.MAX_VALUE if there is none.
+     */
     long nextOffset(long from);
 
     /**
-     * Offers the first batch that the log has from an offset on, and tells whether records were
-     * acquired.
+     * Acquires records from the log's first batch at or after the offset {@code from}, and returns
+     * whether any were acquired.
      */
     boolean take(long from, LogBatch batch);
   }
@@ -56,8 +65,8 @@ final class BatchReader {
   }
 
   /**
-   * Reads once. The caller takes the result over.
-   *
+   * Reads batches and acquires their records, up to the byte limit. The caller must close the
+   * returned batches.
    * @throws ApiException if the log cannot be read and nothing was acquired
    */
   StoredRecords read(int leaderEpoch, int maxBytes, boolean atLeastOneBatch) {
@@ -96,7 +105,10 @@ final class BatchReader {
     return new StoredRecords(regions, sizeBytes, this::release);
   }
 
-  /** Whether the read has ended at records that are still being downloaded. */
+  /**
+   * Returns whether the read stopped at records that are still being downloaded from tiered
+   * storage.
+   */
   boolean isPending() {
     return isPending;
   }
@@ -105,7 +117,10 @@ final class BatchReader {
     reads.forEach(ReplicaRead::close);
   }
 
-  /** Offers batches for as long as each next one is wanted, and returns the next wanted offset. */
+  /**
+   * Passes a read's batches on for acquisition as long as they continue the wanted offsets, and
+   * returns the next offset to read.
+   */
   private long offer(ReplicaRead read, long from) {
     if (read.records().regions().isEmpty()) {
       // A log that is being closed reads as empty too, so only a later batch proves a gap.

@@ -13,23 +13,32 @@ import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the dead letters of one share partition, for as long as it takes. Thread-safe. */
+/**
+ * Writes the dead letters of one share partition on a background thread, retrying until it
+ * succeeds. Thread-safe.
+ */
 final class DeadLetterSender {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterSender.class);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** The share partition. It is called on the sender's thread. */
+  /**
+   * The callbacks into the share partition whose dead letters are written. They run on the sender's
+   * thread.
+   */
   interface Owner {
     ShareGroupConfig config();
 
     /**
-     * The next ranges to write. After an empty list, the owner starts the sender again when it has
-     * more.
+     * Returns the next ranges of records that need dead letters. An empty list stops the sender,
+     * and the share partition restarts it when there are more.
      */
     List<StateRange> archiving();
 
-    /** As {@link DeliveryWindow#archive}. */
+    /**
+     * Marks the ranges as archived up to the given offset. {@code written} is false if they were
+     * discarded because the group no longer has a dead letter topic.
+     */
     void archive(List<StateRange> ranges, long lastOffset, boolean written);
   }
 
@@ -76,7 +85,7 @@ final class DeadLetterSender {
         problem = Optional.empty();
         pauseNanos = FIRST_PAUSE_NANOS;
       } catch (RuntimeException e) {
-        // A download is a problem only if it takes seconds.
+        // Waiting for a download from tiered storage is reported only if it takes seconds.
         if (!(e instanceof OffsetNotAvailableException) || pauseNanos == MAX_PAUSE_NANOS) {
           report(e);
         }

@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One fetch's claim on one share partition. For the fetch's thread.
- *
- * <p>The fetch acquires only after a state write that began after its arrival. A deposed leader's
- * writes are fenced, so it cannot deliver a record that a member has accepted at its successor
- * before that arrival. Usually that write is the one that stores the fetch's own acknowledgements.
+ * One ShareFetch's right to acquire records from one share partition, and its place in the queue of
+ * waiting fetches. Used by the fetch's thread.
+ * <p>The fetch may acquire only after a state write that began after its arrival has succeeded. A
+ * deposed leader's writes are fenced, so it cannot deliver a record that was accepted at the new
+ * leader before the fetch arrived. Usually that write is the one that stores the fetch's own
+ * acknowledgements.
  */
 public final class FetchClaim implements AutoCloseable {
   /** A fetch of several partitions does not wait for a state write that is older than this. */
@@ -36,18 +37,27 @@ public final class FetchClaim implements AutoCloseable {
     return partition;
   }
 
-  /** Asks for the state write that allows this fetch to acquire. */
+  /**
+   * Requests the state write that confirms this node's leadership, and so allows the fetch to
+   * acquire records.
+   */
   public void requestConfirmation() {
     requested = true;
     writer.request(ticket);
   }
 
-  /** Whether the fetch has asked for that write, and has not tried to acquire since it ended. */
+  /**
+   * Returns whether the fetch has requested its leadership-confirming state write, and has not yet
+   * seen it succeed.
+   */
   public boolean awaitsConfirmation() {
     return requested && !confirmed;
   }
 
-  /** Waits for that write, unless the share coordinator is slow. */
+  /**
+   * Waits for the requested leadership-confirming state write, but only until the writer has been
+   * without success for a second.
+   */
   public void awaitConfirmation() {
     if (awaitsConfirmation()) {
       boolean _ = writer.await(ticket, writer.busySinceNanos() + SLOW_WRITE_NANOS);
@@ -55,16 +65,16 @@ public final class FetchClaim implements AutoCloseable {
   }
 
   /**
-   * Joins the line. The fetch is woken when it is first and may find records, or when the partition
-   * ends.
+   * Joins the partition's queue of waiting fetches. The fetch is woken when it is first and records
+   * may be available, or when the share partition is unloaded.
    */
   public void enter() {
     line.enter(fetch);
   }
 
   /**
-   * Acquires records, if this fetch is first in the line.
-   *
+   * Acquires records if this fetch is first in the queue and its state write is confirmed, and
+   * otherwise returns empty.
    * @throws ApiException if the log cannot be read
    */
   public Optional<Delivery> acquire(
@@ -80,7 +90,7 @@ public final class FetchClaim implements AutoCloseable {
     return partition.acquire(member, limits, maxBytes, atLeastOneBatch);
   }
 
-  /** Leaves the line. */
+  /** Leaves the queue of waiting fetches, and wakes the next fetch if records are available. */
   @Override
   public void close() {
     line.leave(fetch);

@@ -17,7 +17,7 @@ public record QueueContext(
     DeadLetters deadLetters,
     QueueMemory memory,
     QueueCounters counters) {
-  /** A group's present settings. */
+  /** Returns a supplier of a share group's current settings. */
   public Supplier<ShareGroupConfig> configOf(String group) {
     return () -> configs.get(images.get(), group);
   }

@@ -12,7 +12,7 @@ public record QueueCounters(
     this(new ConcurrentHashMap<>(), new LongAdder(), new LongAdder());
   }
 
-  /** The records that were acknowledged with this type. */
+  /** Returns the counter of the records acknowledged with this type. */
   public LongAdder acknowledged(Acknowledgement.Type type) {
     return byType.computeIfAbsent(type, _ -> new LongAdder());
   }

@@ -6,11 +6,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The heap of all share partitions and share sessions of a node. A group may take half of what the
- * others leave, so one group cannot use it all up. Thread-safe.
+ * Accounts for the heap of all share partitions and share sessions of a node. A group may use half
+ * of what the other groups leave free, so that one group cannot use it all. Thread-safe.
  */
 public final class QueueMemory {
-  /** An unfinished record that is a range of its own, with a change that is not written yet. */
+  /**
+   * The estimated heap use of one unfinished record in the worst case, in which it is a range of
+   * its own and has an unwritten change.
+   */
   static final int RECORD_BYTES = 256;
 
   private final HeapAllowance heap;
@@ -21,7 +24,7 @@ public final class QueueMemory {
     this.heap = heap;
   }
 
-  /** Counts these bytes if they fit. */
+  /** Reserves heap bytes for a group if they fit its limit, and returns whether they did. */
   public boolean tryTake(String group, long bytes) {
     boolean fits = bytes <= freeBytes(group, heap.limitBytes());
     if (fits) {
@@ -30,7 +33,10 @@ public final class QueueMemory {
     return fits;
   }
 
-  /** Partitions that their sessions cannot read may have a quarter of the heap. */
+  /**
+   * Counts the bytes of a session's unknown or unauthorized partition, and returns false if such
+   * partitions would exceed a quarter of the heap share.
+   */
   public boolean tryCountUnreadable(long bytes) {
     long limitBytes = heap.limitBytes() / 4;
     long before =
@@ -42,7 +48,9 @@ public final class QueueMemory {
     unreadableBytes.addAndGet(-bytes);
   }
 
-  /** Counts bytes whether they fit or not; negative ones are given back. */
+  /**
+   * Adds bytes to a group's heap use without checking the limit. A negative number releases bytes.
+   */
   public void add(String group, long bytes) {
     if (bytes != 0) {
       heap.add(bytes);
@@ -54,7 +62,10 @@ public final class QueueMemory {
     return heap.usedBytes();
   }
 
-  /** How many more records fit. They leave a quarter of the heap to new partitions and sessions. */
+  /**
+   * Returns how many more unfinished records a group's heap allows. Records leave a quarter of the
+   * heap share free for new partitions and sessions.
+   */
   long freeRecords(String group) {
     return freeBytes(group, heap.limitBytes() / 4 * 3) / RECORD_BYTES;
   }
@@ -63,7 +74,7 @@ public final class QueueMemory {
     return Math.max(0, limitBytes - heap.usedBytes() - byGroup.getOrDefault(group, 0L)) / 2;
   }
 
-  /** As {@link HeapAllowance#recordRefusal}. */
+  /** Records that the heap share for queues has refused or limited a request. */
   void refused() {
     heap.recordRefusal();
   }

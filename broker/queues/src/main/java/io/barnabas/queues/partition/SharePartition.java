@@ -37,14 +37,18 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition for one share group, for as long as this node leads without interruption. It runs
- * the steps of a {@link DeliveryWindow} under a lock, and then starts what they call for: a state
- * write, dead letters, the timer and the next fetch. No I/O happens under the lock. Thread-safe.
+ * The delivery of one partition to one share group, for as long as this node leads it without
+ * interruption. It updates a {@link DeliveryWindow} under a lock, and then starts the resulting
+ * work: a state write, dead letters, the timer, and waking the next fetch. No I/O happens under the
+ * lock. Thread-safe.
  */
 public final class SharePartition {
   private static final int DEAD_LETTER_RANGES = 500;
 
-  /** A write at this interval discovers that the group was deleted or reset. */
+  /**
+   * The interval of a periodic state write, whose failure reveals that the group was deleted or
+   * reset.
+   */
   private static final long CHECK_INTERVAL_MS = 60_000;
 
   private static final long MAX_IDLE_MS = 600_000;
@@ -61,11 +65,11 @@ public final class SharePartition {
   private final Monitor lock;
   private volatile @Nullable ApiException ended;
 
-  // Under the lock.
+  // Guarded by lock.
   private final AcquisitionLimits pacing = new AcquisitionLimits();
   private final WindowMemory memory;
 
-  /** Null until it is loaded. */
+  /** The delivery state, or null until it has been loaded from the share coordinator. */
   private @Nullable DeliveryWindow window;
 
   private Registration listener = () -> {};
@@ -110,7 +114,10 @@ public final class SharePartition {
     return key;
   }
 
-  /** Why it serves no more requests. */
+  /**
+   * Returns the error with which this share partition was unloaded, or empty while it still serves
+   * requests.
+   */
   public Optional<ApiException> ended() {
     return Optional.ofNullable(ended);
   }
@@ -119,7 +126,10 @@ public final class SharePartition {
     return replica.leadsSince(leaderEpoch) && replica.isLeader();
   }
 
-  /** For reads, which must fail if the leadership ends after this check. */
+  /**
+   * Returns the replica's leader epoch, or throws if this node has lost the leadership. Reads pass
+   * this epoch, so that they fail if the leadership ends afterwards.
+   */
   private int currentEpoch() {
     int epoch = replica.leaderEpoch();
     if (!leads()) {
@@ -128,12 +138,15 @@ public final class SharePartition {
     return epoch;
   }
 
-  /** Counts a member among those that share the records. */
+  /** Adds a member to those among which the partition's records are divided. */
   public void join(String member) {
     lock.runLocked(() -> pacing.join(member));
   }
 
-  /** Counts a member no more. Unless its records are released, it may still acknowledge them. */
+  /**
+   * Removes a member from those among which the records are divided. If {@code release} is false,
+   * it keeps its acquired records and may still acknowledge them.
+   */
   public void leave(String member, boolean release) {
     lock.runLocked(() -> {
       pacing.leave(member);
@@ -144,7 +157,10 @@ public final class SharePartition {
     });
   }
 
-  /** For a fetch that has just arrived. */
+  /**
+   * Creates the claim through which a newly arrived fetch waits for and acquires this partition's
+   * records.
+   */
   public FetchClaim newClaim(Signal fetch) {
     return new FetchClaim(this, writer, line, fetch);
   }
@@ -178,19 +194,26 @@ public final class SharePartition {
     });
   }
 
-  /** The refusal of acknowledgements for records that an earlier leader has delivered. */
+  /**
+   * Returns the exception for acknowledgements of records that were not acquired from this leader,
+   * such as those that an earlier leader delivered.
+   */
   public static ApiException noLocks() {
     return new InvalidRecordStateException("The member has acquired no records from this leader.");
   }
 
   /**
-   * Has the share coordinator confirm the state, and returns the ticket for {@link #awaitDurable}.
+   * Requests a state write, which confirms that this node still owns the share partition, and
+   * returns the ticket for {@link #awaitDurable}.
    */
   public long confirm() {
     return writer.flush();
   }
 
-  /** Waits for a ticket's write. After an error, the changes may or may not be stored. */
+  /**
+   * Waits until the state write with the given ticket is durable, and returns empty on success.
+   * Otherwise returns the error, after which the changes may or may not be stored.
+   */
   public Optional<ApiException> awaitDurable(long ticket, long deadlineNanos) {
     return writer.await(ticket, deadlineNanos)
         ? Optional.empty()
@@ -213,7 +236,10 @@ public final class SharePartition {
     });
   }
 
-  /** An estimate of their size, from the average record in the log. */
+  /**
+   * Estimates the bytes available to fetches, from the offsets after the next acquirable one and
+   * the log's average record size.
+   */
   public long acquirableBytes() {
     long next =
         lock.locked(() -> window == null ? Long.MAX_VALUE : window.nextOffset(0, config.get()));
@@ -224,7 +250,10 @@ public final class SharePartition {
     return Math.max(0, replica.readableEnd(readLimit(config.get())) - next) * recordBytes;
   }
 
-  /** For the first fetch in the line. */
+  /**
+   * Reads the log and acquires records for a member, or returns empty if there are none. Only the
+   * first fetch in the queue may call this.
+   */
   Optional<Delivery> acquire(
       String member, Acquisition.Limits limits, int maxBytes, boolean atLeastOneBatch) {
     StepInputs began = now();
@@ -260,7 +289,7 @@ public final class SharePartition {
     }
   }
 
-  /** Empty unless it is loaded. */
+  /** Returns the share partition's state for reports and metrics, or empty if it is not loaded. */
   public Optional<QueuePartition> report() {
     ShareGroupConfig settings = config.get();
     return lock.locked(() -> {
@@ -299,7 +328,10 @@ public final class SharePartition {
     return lock.locked(() -> pacing.members() > 0);
   }
 
-  /** Ends it if nothing would be lost but its counters. */
+  /**
+   * Unloads the share partition if it has no members, acquired records or pending writes, so that
+   * only its counters are lost.
+   */
   void endIfIdle() {
     lock.runLocked(() -> {
       if (pacing.members() == 0
@@ -310,7 +342,10 @@ public final class SharePartition {
     });
   }
 
-  /** Refuses all requests from now on, also those that wait. Safe to repeat. */
+  /**
+   * Unloads the share partition, and fails all waiting and later requests with the given error.
+   * Repeated calls do nothing.
+   */
   void end(ApiException reason) {
     lock.runLocked(() -> {
       if (ended == null) {
@@ -330,7 +365,10 @@ public final class SharePartition {
         "This broker no longer serves %s to the group.".formatted(replica.id().topicPartition()));
   }
 
-  /** Runs on the replica's threads, so it must not take the lock. */
+  /**
+   * Wakes a waiting fetch when the replica changes, or unloads the share partition if the
+   * leadership was lost. It runs on the replica's threads, so it must not take the lock.
+   */
   private void replicaChanged() {
     if (leads()) {
       line.logChanged();
@@ -407,7 +445,7 @@ public final class SharePartition {
     return settings.readCommitted() ? ReadLimit.LAST_STABLE_OFFSET : ReadLimit.HIGH_WATERMARK;
   }
 
-  /** The steps that the state writer and the dead letter sender take. */
+  /** The callbacks that the state writer and the dead letter sender run on their threads. */
   private final class Background implements StateWriter.Owner, DeadLetterSender.Owner {
     @Override
     public void loaded(StoredState stored) {
@@ -421,7 +459,8 @@ public final class SharePartition {
     }
 
     /**
-     * By share.auto.offset.reset. The end is read first, so that no record falls between the two.
+     * Returns the initial start offset according to share.auto.offset.reset. The latest offset,
+     * which is the fallback, is read first so that no record falls between the two lookups.
      */
     private long resetOffset() {
       StepInputs now = now();

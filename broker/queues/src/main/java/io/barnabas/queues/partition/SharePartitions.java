@@ -27,7 +27,10 @@ public final class SharePartitions implements AutoCloseable {
   private static final String NO_HEAP =
       "The group has used its part of the broker's heap for queues; give the broker a larger heap.";
 
-  /** A refused member asks again much sooner. */
+  /**
+   * How long a group counts as lacking heap after a refused reservation. A refused member retries
+   * much sooner, which renews it.
+   */
   private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final int MAX_REFUSED_GROUPS = 500;
@@ -43,10 +46,13 @@ public final class SharePartitions implements AutoCloseable {
               .thenComparing(SharePartitionKey::topicId)
               .thenComparingInt(SharePartitionKey::partition));
 
-  /** When the heap last had no space for a group, by its truncated name. */
+  /** The time of each group's last refused heap reservation, by truncated group ID. */
   private final Map<String, Long> refusedNanos = new ConcurrentHashMap<>();
 
-  /** Held to add a partition. One that ends removes itself without it. */
+  /**
+   * The lock held while a share partition is added. An unloaded partition removes itself without
+   * it.
+   */
   private final Monitor adding;
 
   private boolean closed;
@@ -77,9 +83,9 @@ public final class SharePartitions implements AutoCloseable {
   }
 
   /**
-   * The share partition, which may have yet to load its state.
-   *
-   * @throws ApiException as {@link #find}; REPLICA_NOT_AVAILABLE if the heap is used up
+   * Returns the share partition, creating it if necessary. Its state may not be loaded yet.
+   * @throws ApiException if this node is not the leader, or REPLICA_NOT_AVAILABLE if the heap is
+   * used up
    */
   public SharePartition open(SharePartitionKey key) {
     return find(key).orElseGet(() -> adding.locked(() -> find(key).orElseGet(() -> add(key))));
@@ -112,7 +118,10 @@ public final class SharePartitions implements AutoCloseable {
     return partition;
   }
 
-  /** Takes heap for a partition or a session, and unloads idle partitions if it must. */
+  /**
+   * Reserves heap for a group's share partition or session, unloading idle partitions if necessary.
+   * Returns false if it does not fit.
+   */
   public boolean reserve(String group, long bytes) {
     if (context.memory().tryTake(group, bytes)) {
       return true;
@@ -134,7 +143,7 @@ public final class SharePartitions implements AutoCloseable {
     return taken;
   }
 
-  /** Whether {@link #reserve} has lately failed for a group. */
+  /** Returns whether a heap reservation for the group was refused within the last 30 seconds. */
   public boolean lacksHeap(String group) {
     Long nanos = refusedNanos.get(shown(group));
     return nanos != null && context.world().clock().nanoTime() - nanos < REFUSAL_NANOS;

@@ -33,14 +33,23 @@ final class StateWriter {
   private static final Logger LOG = LoggerFactory.getLogger(StateWriter.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The share partition. It is called on the writer's thread, without the writer's lock. */
+  /**
+   * The callbacks into the share partition whose state is written. They run on the writer's thread,
+   * without the writer's lock.
+   */
   interface Owner {
-    /** Takes the stored state, or throws an {@link ApiException} to get it again later. */
+    /**
+     * Initializes the share partition from its stored state. If this throws an {@link
+     * ApiException}, the state is read again later.
+     */
     void loaded(StoredState state);
 
     StateWrite takeChanges(List<StateRange> unwritten);
 
-    /** Takes the limit that the share coordinator has set, before fetches learn of the write. */
+    /**
+     * Applies the share coordinator's limit on deliverable unfinished records, which is empty if
+     * there is none. It is called before fetches see the write as confirmed.
+     */
     void limited(OptionalInt records);
 
     void confirmed();
@@ -79,14 +88,17 @@ final class StateWriter {
     return begun + 1;
   }
 
-  /** Has all changes so far written, and returns their ticket. */
+  /** Requests a write of all changes so far, and returns its ticket without waiting. */
   long flush() {
     long ticket = ticket();
     request(ticket);
     return ticket;
   }
 
-  /** Has a ticket's write made, even if there are no changes. */
+  /**
+   * Starts the writer thread if the write with this ticket has not begun yet. The write is made
+   * even if there are no changes.
+   */
   void request(long ticket) {
     monitor.runLocked(() -> {
       wanted = Math.max(wanted, ticket);
@@ -102,7 +114,10 @@ final class StateWriter {
     return confirmed >= ticket;
   }
 
-  /** Waits for a requested ticket; false after the deadline or {@link #close}. */
+  /**
+   * Waits until the write with a requested ticket is confirmed. Returns false if the deadline
+   * passes or the writer is closed first.
+   */
   boolean await(long ticket, long deadlineNanos) {
     return monitor.locked(() -> {
       boolean waiting = true;
@@ -113,7 +128,7 @@ final class StateWriter {
     });
   }
 
-  /** Since when it has tried to write without success. */
+  /** Returns the time of the writer's last successful write, or of its start if that is later. */
   long busySinceNanos() {
     return busySinceNanos;
   }

@@ -7,8 +7,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetches that wait for one share partition. Only the first may acquire, so only it is woken.
- * Thread-safe.
+ * The queue of fetches that wait for records of one share partition. Only the first may acquire, so
+ * only it is woken. Thread-safe.
  */
 final class WaitingFetches {
   private final ReentrantLock lock = new ReentrantLock();
@@ -17,7 +17,10 @@ final class WaitingFetches {
   private volatile int size;
   private final AtomicLong logChanges = new AtomicLong();
 
-  /** While this equals {@link #logChanges}, a fetch would find nothing. */
+  /**
+   * The value of {@link #logChanges} at which the last read stopped for a download from tiered
+   * storage, or -1. No fetch is woken until the counter moves on.
+   */
   private volatile long pendingAt = -1;
 
   void enter(Signal fetch) {
@@ -36,7 +39,7 @@ final class WaitingFetches {
     return size;
   }
 
-  /** The log has more records to read. */
+  /** Notes that the log has more records to read, and wakes the first waiting fetch. */
   void logChanged() {
     logChanges.incrementAndGet();
     wakeFirst();
@@ -46,7 +49,10 @@ final class WaitingFetches {
     return logChanges.get();
   }
 
-  /** After a read that waits for a download, only the next change of the log wakes a fetch. */
+  /**
+   * Notes whether a read stopped for a download from tiered storage. If so, no fetch is woken until
+   * the log changes again.
+   */
   void readEnded(long logChangesBefore, boolean isPending) {
     pendingAt = isPending ? logChangesBefore : -1;
   }

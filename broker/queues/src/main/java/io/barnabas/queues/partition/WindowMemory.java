@@ -6,11 +6,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Keeps one window within its group's part of the heap, on this node and on the share coordinator.
- * Used under the share partition's lock.
+ * Keeps one delivery window within its group's heap limits, on this node and on the share
+ * coordinator. Used under the share partition's lock.
  */
 final class WindowMemory {
-  /** So many records may be unfinished even if the group has used its part of this node's heap. */
+  /**
+   * The number of unfinished records that a share partition may always have, even if its group has
+   * used up its heap on this node.
+   */
   static final int RESERVED_RECORDS = 8;
 
   private final QueueMemory memory;
@@ -24,12 +27,18 @@ final class WindowMemory {
     this.group = group;
   }
 
-  /** Takes the share coordinator's limit, for the next {@link #account}. */
+  /**
+   * Sets the share coordinator's limit on unfinished records, or none if empty. The next {@link
+   * #account} applies it.
+   */
   void storable(OptionalInt records) {
     storableRecords = records.isPresent() ? records.getAsInt() : Long.MAX_VALUE;
   }
 
-  /** Counts the window's records, and tells it its limits. */
+  /**
+   * Charges the window's unfinished records to its group's heap, and updates the window's limits
+   * from the heap that is left.
+   */
   void account(DeliveryWindow window) {
     long records = window.unfinishedRecords();
     boolean hasGrown = records > chargedRecords;
@@ -51,9 +60,8 @@ final class WindowMemory {
   }
 
   /**
-   * The lower of the two limits, if it is below this number.
-   *
-   * @param wantedRecords as {@link DeliveryWindow#wantedRecords}
+   * Returns the lower of the leader's and the share coordinator's heap limits on unfinished records
+   * if it is below the wanted number, and otherwise empty.
    */
   Optional<HeapLimit> limitBelow(long wantedRecords) {
     long records = Math.min(affordableRecords, storableRecords);

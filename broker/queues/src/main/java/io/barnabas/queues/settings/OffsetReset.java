@@ -17,7 +17,7 @@ public sealed interface OffsetReset {
     };
   }
 
-  /** At the end of the log. */
+  /** Starts consuming at the end of the log. */
   record Latest() implements OffsetReset {
     @Override
     public long timestampMs(long nowMs) {
@@ -25,7 +25,7 @@ public sealed interface OffsetReset {
     }
   }
 
-  /** At the log start offset. */
+  /** Starts consuming at the log start offset. */
   record Earliest() implements OffsetReset {
     @Override
     public long timestampMs(long nowMs) {
@@ -33,7 +33,7 @@ public sealed interface OffsetReset {
     }
   }
 
-  /** At the first record that is no older than this. */
+  /** Starts consuming at the first record that is no older than the given age. */
   record ByDuration(Duration age) implements OffsetReset {
     @Override
     public long timestampMs(long nowMs) {

@@ -35,12 +35,18 @@ public record ShareGroupConfig(
     long ttlMs,
     Optional<String> deadLetterTopic,
     boolean copyRecord) {
-  /** If the settings would remove members between two heartbeats, a session has so many. */
+  /**
+   * The number of heartbeats per session timeout that is used if the configured heartbeat interval
+   * is not shorter than the session timeout.
+   */
   private static final int HEARTBEATS_IN_SESSION = 3;
 
   private static final short DEAD_LETTERS_LEVEL = 2;
 
-  /** The group need not exist. */
+  /**
+   * Returns a share group's effective settings from its own and the broker's. The group need not
+   * exist.
+   */
   public static ShareGroupConfig of(NodeSettings node, ClusterImage image, String group) {
     GroupBounds.Share bounds = node.part(GroupBounds.Share.class);
     Own own = new Own(image.configsOf(new ConfigResource(ConfigResource.Type.GROUP, group)));
@@ -89,7 +95,10 @@ public record ShareGroupConfig(
       return text(name).map(Long::parseLong).orElse(byDefault);
     }
 
-    /** A node also starts with bounds that exclude each other. Then the minimum counts. */
+    /**
+     * Returns the group's value of a setting clamped to the bounds, or the default if it is not
+     * set. If the bounds contradict each other, the minimum wins.
+     */
     int within(String name, GroupBounds.Bounded bounds) {
       return text(name)
           .map(text -> Math.max(bounds.min(), Math.min(Integer.parseInt(text), bounds.max())))

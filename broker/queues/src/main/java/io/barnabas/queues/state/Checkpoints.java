@@ -15,16 +15,25 @@ import java.util.Optional;
  * @param intervalMs the longest time from a change to the next checkpoint
  */
 record Checkpoints(long intervalMs) {
-  /** So many records bring the checkpoint forward, because a failover has to replay them. */
+  /**
+   * After this many changes a checkpoint starts early, to limit the records that a failover must
+   * replay.
+   */
   static final int MAX_CHANGES = 100_000;
 
-  /** A large state allows further changes, so that checkpoints stay a small part of the work. */
+  /**
+   * An early checkpoint also requires one change for every this many bytes of state, so that
+   * checkpoints of a large state remain a small part of the work.
+   */
   private static final int STATE_BYTES_PER_CHANGE = 100;
 
   private static final int SLICE_BYTES = 256 * 1024;
   private static final int SLICE_PAUSE_MS = 10;
 
-  /** The effect that must follow each change. */
+  /**
+   * Returns the timer effect that must follow each change of the state. It schedules the next
+   * checkpoint after the interval, or at once after very many changes.
+   */
   Effect<Timer> schedule(ShareStates states) {
     // The timer is set only once, because each further setting would put it off.
     boolean isDue =
@@ -36,7 +45,11 @@ record Checkpoints(long intervalMs) {
         : new Effect.StartTimer<>(Timer.CHECKPOINT, intervalMs);
   }
 
-  /** Begins a checkpoint, or continues it. A key that is added meanwhile begins with a snapshot. */
+  /**
+   * Writes the next slice of a checkpoint's snapshots, beginning or ending the checkpoint as
+   * needed. A share partition that is added meanwhile needs none, because its first record is a
+   * snapshot.
+   */
   CoordinatorDecision<ShareStates, Timer> nextSlice(ShareStates before, long nowMs) {
     List<Effect<Timer>> effects = new ArrayList<>();
     var left = before.partitions();

@@ -11,17 +11,24 @@ import java.util.SequencedMap;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The calls for one broker. A call leaves at once, unless many requests are in flight. Then calls
- * with the same API and group share a request, and the groups take turns. Not thread-safe.
+ * The queue of calls for the share coordinator on one broker. A call is sent at once unless many
+ * requests are in flight. Queued calls with the same API and group then share a request, and the
+ * groups take turns. Not thread-safe.
  */
 final class CoordinatorQueue {
-  /** A broker reads no further requests from a connection with so many pending responses. */
+  /**
+   * The limit for requests in flight to one broker, which stops reading from a connection that has
+   * this many pending responses.
+   */
   static final int MAX_IN_FLIGHT = 32;
 
-  /** Even if they all read the largest state, the response is within a connection's limit. */
+  /**
+   * The limit for calls in one request, so that the response fits a connection's size limit even if
+   * each call reads the largest possible state.
+   */
   private static final int MAX_CALLS_PER_REQUEST = 100;
 
-  /** The last call of a request may exceed this. */
+  /** No further call is added to a request once it has this many state ranges. */
   private static final int MAX_RANGES_PER_REQUEST = 2_000;
 
   /** The calls of one request. */
@@ -43,7 +50,10 @@ final class CoordinatorQueue {
         .add(call);
   }
 
-  /** The next request to send. It is in flight from now on. */
+  /**
+   * Removes the calls for the next request from the queue and counts the request as in flight.
+   * Returns empty if no call waits or too many requests are in flight.
+   */
   Optional<Batch> next(long nowNanos) {
     if (waiting.isEmpty() || inFlight.size() >= MAX_IN_FLIGHT) {
       return Optional.empty();
@@ -70,8 +80,9 @@ final class CoordinatorQueue {
   }
 
   /**
-   * Drops the calls that have ended or gone to another broker, and stops counting old requests:
-   * this node's own coordinator does not respond while its disk hangs.
+   * Drops queued calls that have finished or moved to another broker, and stops counting requests
+   * sent before the given time as in flight. Those may never complete if the local coordinator's
+   * disk hangs.
    */
   void dropStale(long sentBeforeNanos) {
     inFlight.removeIf(batch -> batch.sentNanos() - sentBeforeNanos < 0);

@@ -17,7 +17,7 @@ public enum DeadLetterCause {
     return id;
   }
 
-  /** The cause with this code. One that only a newer release knows is {@link #NONE}. */
+  /** Returns the cause with this stored code, or {@link #NONE} for a code from a newer release. */
   static DeadLetterCause of(byte id) {
     for (DeadLetterCause cause : values()) {
       if (cause.id == id) {

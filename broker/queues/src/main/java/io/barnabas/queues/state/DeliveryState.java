@@ -16,7 +16,7 @@ public enum DeliveryState {
     this.id = (byte) id;
   }
 
-  /** Kafka's code in requests and records. */
+  /** Returns the code of this delivery state in Kafka's requests and records. */
   public byte id() {
     return id;
   }

@@ -11,7 +11,10 @@ import java.util.function.Function;
 public final class RangeTags {
   private RangeTags() {}
 
-  /** The tagged fields of a range, in ascending order. Most ranges have none. */
+  /**
+   * Encodes a range's back-off end and dead letter cause as tagged fields, in tag order. Most
+   * ranges have neither.
+   */
   public static Map<TaggedField, byte[]> of(StateRange range) {
     Map<TaggedField, byte[]> tags = new TreeMap<>();
     if (range.notBeforeMs() != 0) {
@@ -26,9 +29,9 @@ public final class RangeTags {
   }
 
   /**
-   * The range of a state batch. Unknown tagged fields are ignored.
-   *
-   * @throws IllegalArgumentException if the state is unknown
+   * Builds a range from the fields and tags of one of Kafka's state batches. Unknown tags are
+   * ignored.
+   * @throws IllegalArgumentException if the delivery state is unknown
    */
   public static StateRange range(
       long firstOffset,

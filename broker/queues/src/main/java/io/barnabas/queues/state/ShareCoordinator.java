@@ -16,7 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 /** The handlers' access to the share coordinator of this node. */
 record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, HeapAllowance heap) {
 
-  /** Has a command decided. A failure becomes a result with an error. */
+  /**
+   * Submits a command to the share coordinator, and passes its result to the callback. A failure
+   * becomes a result with an error.
+   */
   CompletableFuture<Void> submit(ShareStateCommand command, Consumer<ShareStateResult> onResult) {
     CompletableFuture<ShareStateResult> decided =
         isServed()
@@ -28,8 +31,7 @@ record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, Hea
   }
 
   /**
-   * Looks at the replicated state.
-   *
+   * Returns the summary of a share partition from the replicated state.
    * @throws ApiException if this node does not coordinate the key, or the key is invalid
    */
   StateSummary summary(SharePartitionKey key) {
@@ -41,12 +43,18 @@ record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, Hea
     return summary;
   }
 
-  /** As {@link StateHeapBudget#of}. */
+  /**
+   * Returns how many unfinished records a share partition's leader may deliver within the
+   * coordinator's heap, or empty if no limit is needed. See {@link StateHeapBudget}.
+   */
   OptionalInt capacity(SharePartitionKey key) {
     return StateHeapBudget.of(key, heap, () -> runtime.loadedStates().values());
   }
 
-  /** A topic that would lose records is replaced before it is used. */
+  /**
+   * Returns whether {@code __share_group_state} exists with settings that keep its records. A topic
+   * with other settings is replaced before it is used.
+   */
   private boolean isServed() {
     return ShareStateTopic.find(runtime.image()).isPresent();
   }

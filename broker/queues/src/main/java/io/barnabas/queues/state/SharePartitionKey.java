@@ -29,7 +29,10 @@ public record SharePartitionKey(String group, Uuid topicId, int partition)
     }
   }
 
-  /** Keys that name the same share partition must have the same hash. */
+  /**
+   * Normalizes a FindCoordinator key of a share partition, so that all spellings hash to the same
+   * coordinator. Returns empty if the key is malformed.
+   */
   public static Optional<String> canonical(String coordinatorKey) {
     return parse(coordinatorKey).map(SharePartitionKey::coordinatorKey);
   }

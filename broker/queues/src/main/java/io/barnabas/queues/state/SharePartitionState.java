@@ -16,17 +16,23 @@ record SharePartitionState(
     StoredRanges ranges,
     int snapshotEpoch,
     int updates) {
-  /** Precedes the first initialization. */
+  /** The placeholder state of a share partition before its first initialization. */
   static final SharePartitionState ABSENT =
       new SharePartitionState(-1, 0, -1, StoredRanges.EMPTY, -1, 0);
 
-  /** A new beginning. Deposed leaders stay fenced. */
+  /**
+   * Returns an empty state with a new state epoch and start offset. The leader epoch is kept, so
+   * that deposed leaders stay fenced.
+   */
   SharePartitionState reset(int newStateEpoch, long newStartOffset) {
     return new SharePartitionState(
         newStateEpoch, leaderEpoch, newStartOffset, StoredRanges.EMPTY, snapshotEpoch, updates);
   }
 
-  /** The state after an update record. Nothing in it goes back. */
+  /**
+   * Returns the state with a leader's write merged in. The start offset, the leader epoch and each
+   * record's delivery state only move forward.
+   */
   SharePartitionState updated(int writerEpoch, long writtenStart, List<StateRange> written) {
     long start = Math.max(startOffset, writtenStart);
     StoredRanges merged = ranges.from(start);
@@ -39,7 +45,10 @@ record SharePartitionState(
         stateEpoch, Math.max(leaderEpoch, writerEpoch), start, merged, snapshotEpoch, updates + 1);
   }
 
-  /** The same state as its next snapshot has it. */
+  /**
+   * Returns the state as of a new snapshot: the snapshot epoch rises, and the count of updates
+   * restarts at 0.
+   */
   SharePartitionState snapshotted() {
     return new SharePartitionState(
         stateEpoch, leaderEpoch, startOffset, ranges, snapshotEpoch + 1, 0);

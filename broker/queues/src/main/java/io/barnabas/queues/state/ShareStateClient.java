@@ -37,15 +37,18 @@ import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes calls to the share coordinators, on this node and on others, and creates their topic when
- * it is first needed. All calls are idempotent, so a call is repeated until its time is up. One
- * timer serves all calls, and runs only while there are any. Thread-safe.
+ * Sends calls to the share coordinators on this and other nodes, and creates their topic when it is
+ * first needed. All calls are idempotent, so each is retried until its timeout. One timer serves
+ * all calls, and runs only while any are pending. Thread-safe.
  */
 public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   private static final int TIMEOUT_MS = 5_000;
   private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
 
-  /** Above a coordinator's default time limit, because a late response ends the connection. */
+  /**
+   * The network timeout of a request. It exceeds the coordinator's default write timeout, because a
+   * timed-out request closes the connection.
+   */
   private static final int REQUEST_TIMEOUT_MS = TIMEOUT_MS + 1_000;
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -61,13 +64,13 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   private final HeapAllowance summaries;
   private final Mutex lock = new Mutex();
 
-  // Under the lock.
+  // Guarded by lock.
   private final Set<StateCall> calls = new LinkedHashSet<>();
   private final Map<Integer, CoordinatorQueue> queues = new TreeMap<>();
   private boolean ticking;
   private boolean closed;
 
-  /** Opens no connection before the first call. */
+  /** Creates the client, which opens no connection before the first call. */
   public ShareStateClient(World world, Supplier<ClusterImage> images, InternalClient client) {
     clock = world.clock();
     this.images = images;
@@ -98,7 +101,10 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
     return call(key, StateMessages.delete(key, stateEpoch)).thenAccept(_ -> {});
   }
 
-  /** Clients choose the number of these calls. The callers' own state bounds the others. */
+  /**
+   * Reads a share partition's summary, or fails if too many such reads are pending. Only these
+   * calls need a heap limit, because clients control their number.
+   */
   @Override
   public CompletableFuture<StateSummary> summary(SharePartitionKey key) {
     if (!summaries.tryTake(CALL_BYTES)) {
@@ -155,7 +161,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
     return queues.computeIfAbsent(broker, CoordinatorQueue::new);
   }
 
-  /** The pauses grow with the age of the call. */
+  /** Schedules a failed call for a retry, after a delay that grows with the call's age. */
   private void pause(StateCall call, String problem) {
     long nowNanos = clock.nanoTime();
     call.pause(problem, nowNanos + Math.min((nowNanos - call.beganNanos) / 4, MAX_PAUSE_NANOS));
@@ -256,7 +262,8 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   }
 
   /**
-   * Fails late calls and repeats paused ones. No call waits for a coordinator that was replaced.
+   * Fails calls that have timed out, retries those whose delay has passed, and reroutes those whose
+   * coordinator has changed.
    */
   private void tick() {
     Optional<TopicImage> topic = ShareStateTopic.find(images.get());

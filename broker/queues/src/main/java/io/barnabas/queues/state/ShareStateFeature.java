@@ -28,7 +28,10 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /** The share coordinator and its topic. As in Kafka, every broker listener serves its APIs. */
 public final class ShareStateFeature implements Feature {
-  /** The limit for each partition of the topic. Commands wait in the queue only briefly. */
+  /**
+   * The maximum number of commands queued for each partition of {@code __share_group_state}.
+   * Commands normally wait only briefly.
+   */
   private static final int MAX_QUEUED = 10_000;
 
   private final NodeSettings settings;
@@ -36,7 +39,6 @@ public final class ShareStateFeature implements Feature {
   private final HeapAllowance heap;
   private final Coordinator<ShareStates, ShareStateCommand> runtime;
 
-  /** Coordinates nothing before it starts. */
   public ShareStateFeature(
       World world, NodeSettings settings, Controller controller, Replicas replicas) {
     this.settings = settings;

@@ -30,10 +30,13 @@ public final class ShareStateMachine
   /** The topic's max.message.bytes. Any snapshot fits into it. */
   public static final int MAX_MESSAGE_BYTES = 1_048_588;
 
-  /** Space for a leader's 10,000 unfinished records, and a finished range after each. */
+  /**
+   * The limit for the stored ranges of one share partition. It allows for a leader's 10,000
+   * unfinished records with a finished range after each.
+   */
   static final int MAX_RANGES = 25_000;
 
-  /** The only timer. */
+  /** The state machine's only timer, which runs the next step of a checkpoint. */
   public enum Timer {
     CHECKPOINT
   }
@@ -81,7 +84,10 @@ public final class ShareStateMachine
     return ShareStateRecords.replay(states, record);
   }
 
-  /** The topic takes no part in transactions. */
+  /**
+   * Ignores a transactional record, because {@code __share_group_state} takes no part in
+   * transactions.
+   */
   @Override
   public ShareStates replay(ShareStates states, CoordinatorRecord record, Producer producer) {
     return states;
@@ -106,7 +112,8 @@ public final class ShareStateMachine
   }
 
   /**
-   * Needs no tombstones: each load forgets these keys again, until a checkpoint leaves them out.
+   * Drops the share partitions of deleted topics from memory. No tombstones are needed, because
+   * each load drops them again until a checkpoint omits them.
    */
   private CoordinatorDecision<ShareStates, Timer> forget(
       ShareStates states, Predicate<Uuid> isDeleted) {
@@ -215,7 +222,10 @@ public final class ShareStateMachine
         : new Change(states.with(key, state), ShareStateRecords.update(key, state, write.ranges()));
   }
 
-  /** The state for a partition leader that is not fenced. */
+  /**
+   * Returns a share partition's state for a leader with the given epoch. Throws if the partition is
+   * not initialized or a newer leader has fenced that epoch.
+   */
   private static SharePartitionState ledIn(
       ShareStates states, SharePartitionKey key, int leaderEpoch) {
     require(leaderEpoch >= 0, "The leader epoch is negative.");
@@ -227,7 +237,10 @@ public final class ShareStateMachine
     return state;
   }
 
-  /** An update that changes at most the leader epoch. */
+  /**
+   * Builds an update record that changes at most the leader epoch. Its replication proves that this
+   * node is still the coordinator.
+   */
   private static Change confirm(
       ShareStates states, SharePartitionKey key, SharePartitionState old, int leaderEpoch) {
     SharePartitionState state = old.updated(leaderEpoch, old.startOffset(), List.of());
@@ -246,8 +259,9 @@ public final class ShareStateMachine
   }
 
   /**
-   * A write is never refused, or its queue could not drain. {@link StateHeapBudget} bounds the
-   * writes.
+   * Returns by how much a command has grown the state, marking only initializations as refusable at
+   * the heap limit. Refusing writes would keep a queue from draining, so {@link StateHeapBudget}
+   * bounds those instead.
    */
   @Override
   public HeapGrowth growth(ShareStateCommand command, ShareStates before, ShareStates after) {

@@ -37,7 +37,10 @@ final class ShareStateRecords {
         key(SNAPSHOT, key), Optional.of(finish(value, state, state.ranges().list())));
   }
 
-  /** The written ranges, with the other fields of the state that they have led to. */
+  /**
+   * Builds a ShareUpdate record with the written ranges and the epochs and start offset of the
+   * resulting state.
+   */
   static CoordinatorRecord update(
       SharePartitionKey key, SharePartitionState state, List<StateRange> written) {
     FieldWriter value =

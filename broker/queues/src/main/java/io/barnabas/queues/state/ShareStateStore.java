@@ -12,10 +12,9 @@ import java.util.concurrent.CompletableFuture;
 public interface ShareStateStore {
 
   /**
-   * Starts the share partition anew. A repetition changes nothing. Fails with FENCED_STATE_EPOCH if
-   * the stored epoch is higher.
-   *
-   * @param startOffset -1 lets the leader choose
+   * Creates or resets a share partition's state. Repeating the call changes nothing, and it fails
+   * with FENCED_STATE_EPOCH if the stored epoch is higher.
+   * @param startOffset the first offset to deliver, or -1 to let the leader choose
    */
   CompletableFuture<Void> initialize(SharePartitionKey key, int stateEpoch, long startOffset);
 
@@ -26,10 +25,10 @@ public interface ShareStateStore {
   CompletableFuture<StoredState> read(SharePartitionKey key, int leaderEpoch);
 
   /**
-   * Merges changes into the state. FENCED_LEADER_EPOCH and FENCED_STATE_EPOCH are final; the latter
-   * means that the state was reset or deleted. After other errors the write may be repeated.
-   *
-   * @return the limit of {@link StateHeapBudget}
+   * Merges a leader's changes into a share partition's state. FENCED_LEADER_EPOCH and
+   * FENCED_STATE_EPOCH (the state was reset or deleted) are final; after other errors the write may
+   * be retried.
+   * @return how many unfinished records the leader may deliver, or empty if there is no limit
    */
   CompletableFuture<OptionalInt> write(SharePartitionKey key, StateWrite write);
 
@@ -39,6 +38,9 @@ public interface ShareStateStore {
    */
   CompletableFuture<Void> delete(SharePartitionKey key, int stateEpoch);
 
-  /** The replicated state in brief, or {@link StateSummary#UNINITIALIZED}. */
+  /**
+   * Reads a share partition's epochs and start offset from the replicated state, or {@link
+   * StateSummary#UNINITIALIZED} if it has no state.
+   */
   CompletableFuture<StateSummary> summary(SharePartitionKey key);
 }

@@ -9,13 +9,13 @@ public final class ShareStates {
   static final ShareStates EMPTY =
       new ShareStates(TreePMap.empty(), TreePMap.empty(), 0, 0, Optional.empty());
 
-  // Upper estimates, with the nodes of the maps.
+  // Upper estimates of the heap for a share partition and for a range, including map nodes.
   private static final int PARTITION_BYTES = 280;
   static final int RANGE_BYTES = 120;
 
   private final TreePMap<SharePartitionKey, SharePartitionState> partitions;
 
-  /** Only the groups that have any ranges. */
+  /** The number of stored ranges by group ID, for the groups that have any. */
   private final TreePMap<String, Long> rangesByGroup;
 
   private final long bytes;
@@ -60,7 +60,10 @@ public final class ShareStates {
     return changes;
   }
 
-  /** The key with which an unfinished checkpoint continues. A new leader begins its own. */
+  /**
+   * Returns the key at which the running checkpoint continues, or empty if none is running. It is
+   * not stored, so a new coordinator starts over.
+   */
   Optional<SharePartitionKey> checkpointCursor() {
     return checkpointCursor;
   }

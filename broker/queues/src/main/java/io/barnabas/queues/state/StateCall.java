@@ -13,7 +13,10 @@ final class StateCall {
   final ApiMessage request;
   final long beganNanos;
 
-  /** The result for the partition. It is completed outside the lock. */
+  /**
+   * The future of the response's part for this call's partition. It is completed outside the
+   * client's lock.
+   */
   final CompletableFuture<Message> result = new CompletableFuture<>();
 
   /** The broker for which the call is queued or to which it was sent; empty between attempts. */
@@ -44,7 +47,10 @@ final class StateCall {
     nextAttemptNanos = untilNanos;
   }
 
-  /** Whether its pause is over, or its coordinator has changed. */
+  /**
+   * Returns whether the call must be sent again, because its retry delay has passed or its
+   * coordinator has changed.
+   */
   boolean isDue(OptionalInt coordinator, long nowNanos) {
     return broker.isEmpty() ? nowNanos - nextAttemptNanos >= 0 : !isRoutedTo(coordinator);
   }

@@ -11,22 +11,31 @@ import java.util.function.Supplier;
  * ranges, and they can always be finished, so a queue that is limited still drains.
  */
 public final class StateHeapBudget {
-  /** A share partition may deliver so many records even if its group has used its part. */
+  /**
+   * The number of records that a share partition may deliver even if its group has used up its part
+   * of the coordinator's heap.
+   */
   static final int LEAST_RECORDS = 8;
 
-  /** An unfinished range, and the finished one after it. */
+  /**
+   * The worst-case heap use of one unfinished record: its own range and the finished range after
+   * it.
+   */
   private static final int RECORD_BYTES = 2 * ShareStates.RANGE_BYTES;
 
-  /** No leader has more unfinished records. */
+  /**
+   * A limit of this many records or more is not sent, because no leader has that many unfinished
+   * records.
+   */
   private static final int ENOUGH_RECORDS = ShareStateMachine.MAX_RANGES / 2;
 
   private StateHeapBudget() {}
 
   /**
-   * The limit for a share partition; empty if it needs none. A group gets half of what the others
-   * leave. Ranges stop well before new share partitions are refused.
-   *
-   * @param states all that this node coordinates
+   * Returns how many of its oldest unfinished records a share partition may deliver, or empty if it
+   * needs no limit. A group gets half of the heap that the others leave, and is limited well before
+   * new share partitions are refused.
+   * @param states the states of all partitions that this node coordinates
    */
   public static OptionalInt of(
       SharePartitionKey key, HeapAllowance heap, Supplier<Collection<ShareStates>> states) {

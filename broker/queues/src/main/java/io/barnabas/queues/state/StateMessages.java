@@ -102,7 +102,7 @@ final class StateMessages {
         .setTopics(List.of(topic));
   }
 
-  /** One request for several with the same API and group. */
+  /** Merges share coordinator requests with the same API and group into one request. */
   static ApiMessage combine(List<ApiMessage> requests) {
     if (requests.size() == 1) {
       return requests.getFirst();
@@ -144,7 +144,10 @@ final class StateMessages {
     return requests.stream().map(topics).flatMap(List::stream).toList();
   }
 
-  /** In the order of the request. */
+  /**
+   * Returns the per-partition results of a share coordinator's response, in the order of the
+   * request.
+   */
   static List<Result> results(ApiMessage response) {
     Stream<Result> results =
         switch (response) {

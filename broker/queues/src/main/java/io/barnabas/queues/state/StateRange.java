@@ -19,7 +19,7 @@ public record StateRange(
     return lastOffset - firstOffset + 1;
   }
 
-  /** The same state for other offsets. */
+  /** Returns a range with the same delivery state for the given first and last offsets. */
   public StateRange over(long first, long last) {
     return new StateRange(first, last, state, deliveryCount, notBeforeMs, cause);
   }

@@ -26,7 +26,7 @@ record StoredRanges(TreePMap<Long, StateRange> byFirstOffset, long finishedCount
           .thenComparing(StateRange::state)
           .thenComparing(StateRange::cause);
 
-  /** Exactly these ranges, which must be disjoint. */
+  /** Creates the set from disjoint ranges, without merging any. */
   static StoredRanges of(List<StateRange> ranges) {
     StoredRanges all = EMPTY;
     for (StateRange range : ranges) {
@@ -39,12 +39,12 @@ record StoredRanges(TreePMap<Long, StateRange> byFirstOffset, long finishedCount
     return byFirstOffset.size();
   }
 
-  /** In ascending order. */
+  /** Returns the ranges in ascending order of offsets. */
   List<StateRange> list() {
     return List.copyOf(byFirstOffset.values());
   }
 
-  /** Without the offsets below this one. */
+  /** Returns the ranges without the offsets below the given start offset. */
   StoredRanges from(long startOffset) {
     StoredRanges rest = this;
     for (StateRange range : overlapping(0, startOffset - 1)) {
@@ -56,7 +56,10 @@ record StoredRanges(TreePMap<Long, StateRange> byFirstOffset, long finishedCount
     return rest;
   }
 
-  /** With the written state for each offset that is not further advanced already. */
+  /**
+   * Returns the ranges with a written range merged in. Each offset keeps the more advanced of its
+   * stored and written states.
+   */
   StoredRanges merge(StateRange written) {
     long first = written.firstOffset();
     long last = written.lastOffset();
@@ -83,7 +86,10 @@ record StoredRanges(TreePMap<Long, StateRange> byFirstOffset, long finishedCount
     return merged;
   }
 
-  /** Adds the offsets that follow the last piece, if there are any. */
+  /**
+   * Appends the offsets from first to last with the given state, coalescing them with the last
+   * piece if possible. Does nothing if first exceeds last.
+   */
   private void append(List<StateRange> pieces, StateRange state, long first, long last) {
     if (first > last) {
       return;

@@ -3,9 +3,11 @@ package io.barnabas.queues.window;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
-/** A member's verdict on a range of offsets. */
+/**
+ * A share consumer's acknowledgement of a range of offsets, such as accepting or rejecting them.
+ */
 public record Acknowledgement(long firstOffset, long lastOffset, Type type) {
-  /** In the order of their codes on the wire. */
+  /** The acknowledgement types, declared in the order of their protocol codes. */
   public enum Type {
     GAP,
     ACCEPT,
@@ -15,7 +17,10 @@ public record Acknowledgement(long firstOffset, long lastOffset, Type type) {
 
     private static final List<Type> BY_CODE = List.of(values());
 
-    /** Throws an {@link InvalidRequestException} for an unknown code. */
+    /**
+     * Returns the acknowledgement type with this protocol code, or throws an {@link
+     * InvalidRequestException} if it is unknown.
+     */
     public static Type of(byte code) {
       if (code < 0 || code >= BY_CODE.size()) {
         throw new InvalidRequestException("There is no acknowledgement type %s.".formatted(code));

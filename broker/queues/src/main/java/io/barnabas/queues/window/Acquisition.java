@@ -7,18 +7,21 @@ import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 /** The offsets that one fetch acquires from one partition, in ascending order. */
 public final class Acquisition {
   /**
-   * A fetch's wishes.
-   *
+   * A fetch's limits on the records that it acquires.
    * @param wholeBatches whether maxRecords is rounded up to the end of a batch
-   * @param batchSize with whole batches, the size from which a new range begins in the response
-   * @param isFirst whether the response has no records of other partitions
+   * @param batchSize with whole batches, the number of records after which the response starts a
+   * new range
+   * @param isFirst whether the response has no records of other partitions yet
    */
   public record Limits(int maxRecords, boolean wholeBatches, int batchSize, boolean isFirst) {
     public Limits(int maxRecords, boolean wholeBatches, int batchSize) {
       this(maxRecords, wholeBatches, batchSize, true);
     }
 
-    /** For a further partition, when the response has so many records. */
+    /**
+     * Returns the limits that remain for the next partition once the response has the given number
+     * of records.
+     */
     public Limits after(int records) {
       return new Limits(maxRecords - records, wholeBatches, batchSize, records == 0);
     }
@@ -31,7 +34,10 @@ public final class Acquisition {
   private int records;
   private boolean ended;
 
-  /** Acquires at most {@code fairPart} records, even if that splits a batch. */
+  /**
+   * Creates an empty acquisition that takes at most {@code fairPart} records, even if that splits a
+   * batch.
+   */
   public Acquisition(String member, Limits limits, long fairPart) {
     this.member = member;
     this.limits = limits;
@@ -50,23 +56,26 @@ public final class Acquisition {
     return ranges;
   }
 
-  /** Whether it takes no further batch. */
+  /** Returns whether the fetch has reached its limits, so that no further batch is read. */
   public boolean isComplete() {
     return capacity() <= 0 || records >= limits.maxRecords();
   }
 
-  /** How many more records of the present batch it takes. */
+  /** Returns how many more records the fetch may acquire from the current batch. */
   long capacity() {
     long most = limits.wholeBatches() ? fairPart : Math.min(fairPart, limits.maxRecords());
     return ended ? 0 : most - records;
   }
 
-  /** Whether the response has any record. */
+  /** Returns whether the response already has a record, from this partition or another. */
   boolean hasCompany() {
     return records > 0 || !limits.isFirst();
   }
 
-  /** Whether it has met suspect records, so that the response must take no others. */
+  /**
+   * Returns whether the fetch has reached often-redelivered records. Those are delivered in
+   * isolation, so the response must take no further records.
+   */
   public boolean isEnded() {
     return ended;
   }

@@ -29,10 +29,16 @@ import org.apache.kafka.common.errors.InvalidRecordStateException;
  * </pre>
  */
 public final class DeliveryWindow {
-  /** Keeps the share coordinator's snapshot of a partition within one batch. */
+  /**
+   * The limit for a share partition's unfinished records, which keeps the share coordinator's
+   * snapshot within one batch.
+   */
   static final int MAX_UNFINISHED = 10_000;
 
-  /** Keeps the count of finished records within the protocol's 32 bits. */
+  /**
+   * The limit for the distance from the start offset to the end offset, which keeps the count of
+   * finished records within the protocol's 32 bits.
+   */
   static final int MAX_SPAN = 100_000_000;
 
   private static final int UNFINISHED_PER_LOCK = 4;
@@ -43,9 +49,9 @@ public final class DeliveryWindow {
   private static final long NEVER = Long.MAX_VALUE;
 
   /**
-   * The window in numbers. The last three count from its creation.
-   *
-   * @param returned available records below the end offset
+   * The numbers of records in each state of a delivery window. The redelivered, dead letter and
+   * discarded counts are totals since the window was created.
+   * @param returned the available records below the end offset
    */
   public record Counts(
       long returned,
@@ -66,7 +72,10 @@ public final class DeliveryWindow {
   /** While the batch at the end offset is delayed, when to examine it again. */
   private long delayedUntilMs = NEVER;
 
-  /** The last batch that a fetch found too young. */
+  /**
+   * The last batch whose delivery was postponed because it was younger than the group's delivery
+   * delay.
+   */
   private Optional<LogBatch> delayed = Optional.empty();
 
   private long affordableRecords = MAX_UNFINISHED;
@@ -78,7 +87,10 @@ public final class DeliveryWindow {
   private long deadLetters;
   private long discarded;
 
-  /** Continues from a stored state, which has a start offset and no locks. */
+  /**
+   * Creates the window from a stored state, which must have a start offset. Records stored as
+   * acquired become available.
+   */
   public DeliveryWindow(StoredState stored, StepInputs now) {
     stateEpoch = stored.stateEpoch();
     endOffset = stored.startOffset();
@@ -99,18 +111,20 @@ public final class DeliveryWindow {
   }
 
   /**
-   * Lowers the bounds to what the heaps allow.
-   *
-   * @param records so many may be unfinished
-   * @param storableRecords only so many of the oldest unfinished ones may be delivered, also again.
-   *     That splits their ranges, which the share coordinator must store.
+   * Sets the limits that the heaps of the leader and of the share coordinator impose on the window.
+   * @param records the maximum number of unfinished records
+   * @param storableRecords how many of the oldest unfinished records may be delivered or
+   * redelivered. Delivering splits their ranges, which the share coordinator must store
    */
   public void afford(long records, long storableRecords) {
     affordableRecords = Math.min(Math.min(records, storableRecords), MAX_UNFINISHED);
     lastStorableOffset = unfinished.endOfFirst(storableRecords);
   }
 
-  /** How many records would be unfinished if there were heap for all that members can get now. */
+  /**
+   * Returns how many records would be unfinished if no heap limit kept members from acquiring, or 0
+   * if they could not acquire more anyway.
+   */
   public long wantedRecords(long freshRecords, ShareGroupConfig config) {
     long returned = unfinished.records(Status.AVAILABLE);
     long fresh = delayedUntilMs == NEVER ? Math.min(freshRecords, freeLocks(config) - returned) : 0;
@@ -123,7 +137,8 @@ public final class DeliveryWindow {
   }
 
   /**
-   * The first offset from this one on that a fetch may acquire; beyond any log if there is none.
+   * Returns the first offset at or after the given one that a fetch may acquire, or Long.MAX_VALUE
+   * if there is none.
    */
   public long nextOffset(long from, ShareGroupConfig config) {
     return freeLocks(config) <= 0
@@ -187,7 +202,10 @@ public final class DeliveryWindow {
     redelivered += range.deliveryCount() > 0 ? size : 0;
   }
 
-  /** Finishes the available offsets of a stretch that has no records to deliver. */
+  /**
+   * Archives the available offsets from first to last, which have no deliverable records because
+   * they are markers, aborted, or missing from the log.
+   */
   public void skip(long first, long last) {
     if (first > last) {
       return;
@@ -240,7 +258,10 @@ public final class DeliveryWindow {
     }
   }
 
-  /** Releases the records of a member whose share session has ended. The delivery counts. */
+  /**
+   * Releases all records that a member has acquired, without a back-off, because its share session
+   * has ended. The delivery still counts towards the limit.
+   */
   public void releaseAll(String member, StepInputs now) {
     unfinished.heldBy(member).forEach(range -> release(range, 0, now));
   }
@@ -266,7 +287,10 @@ public final class DeliveryWindow {
     return timedOut;
   }
 
-  /** When {@link #advance} has something to do. */
+  /**
+   * Returns the monotonic time at which the next lock, back-off or delivery delay expires, or
+   * Long.MAX_VALUE if there is none.
+   */
   public long nextDueMs() {
     return Math.min(delayedUntilMs, unfinished.firstDue().map(RecordRange::dueMs).orElse(NEVER));
   }
@@ -281,9 +305,9 @@ public final class DeliveryWindow {
   }
 
   /**
-   * Finishes ranges from {@link #archiving}, up to an offset.
-   *
-   * @param written false if the group no longer has a dead letter topic
+   * Marks ranges that waited for their dead letters as archived, up to the given offset.
+   * @param written false if the records were discarded because the group no longer has a dead
+   * letter topic
    */
   public void archive(List<StateRange> ranges, long lastOffset, boolean written) {
     for (StateRange each : ranges) {
@@ -302,7 +326,10 @@ public final class DeliveryWindow {
     return !changes.isEmpty();
   }
 
-  /** Removes the changes since the last call, and adds them to those of a write that has failed. */
+  /**
+   * Removes the changes since the last call and returns them as the next state write, merged with
+   * the ranges of a write that failed.
+   */
   public StateWrite takeChanges(int leaderEpoch, List<StateRange> unwritten) {
     if (!unwritten.isEmpty()) {
       changes.restore(unwritten);
@@ -325,7 +352,10 @@ public final class DeliveryWindow {
     return unfinished.records();
   }
 
-  /** Whether a bound stops the delivery of new records. */
+  /**
+   * Returns whether the limit on locks or on unfinished records prevents the delivery of new
+   * records.
+   */
   public boolean isFull(ShareGroupConfig config) {
     return freeLocks(config) <= 0 || freshCapacity(config) == 0;
   }
@@ -363,7 +393,10 @@ public final class DeliveryWindow {
         discarded);
   }
 
-  /** Returned records come before new ones. */
+  /**
+   * Returns the next range that may be acquired at or after an offset. Previously delivered records
+   * come before new ones.
+   */
   private Optional<RecordRange> candidate(long from, ShareGroupConfig config) {
     Optional<RecordRange> returned = unfinished.availableFrom(from);
     if (returned.isPresent() || from > endOffset || delayedUntilMs != NEVER) {

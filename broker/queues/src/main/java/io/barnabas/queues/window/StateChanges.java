@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The changes since the last state write: for each offset the newest one. */
+/**
+ * The changes of delivery states since the last state write, keeping only the newest for each
+ * offset.
+ */
 final class StateChanges {
   private final TreeMap<Long, StateRange> ranges = new TreeMap<>();
 
@@ -22,7 +25,7 @@ final class StateChanges {
     ranges.put(first, range.over(first, range.lastOffset()));
   }
 
-  /** Takes back drained changes. Newer ones stay in effect. */
+  /** Re-adds the changes of a failed write, except where a newer change has replaced them. */
   void restore(List<StateRange> older) {
     List<StateRange> newer = drain(0);
     older.forEach(this::add);
@@ -33,7 +36,10 @@ final class StateChanges {
     return ranges.isEmpty();
   }
 
-  /** Removes all changes, and returns those that the start offset does not imply. */
+  /**
+   * Removes all changes, and returns those at or above the start offset. Lower offsets are
+   * implicitly finished.
+   */
   List<StateRange> drain(long startOffset) {
     splitAt(startOffset);
     List<StateRange> drained = List.copyOf(ranges.tailMap(startOffset).values());

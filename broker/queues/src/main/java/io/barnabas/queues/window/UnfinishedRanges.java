@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Disjoint ranges, indexed so that no step of the window scans them all. */
+/**
+ * The disjoint ranges of a delivery window's unfinished records, indexed by offset, status and due
+ * time so that no operation scans them all.
+ */
 final class UnfinishedRanges {
   private final TreeMap<Long, RecordRange> all = new TreeMap<>();
   private final TreeMap<Long, RecordRange> available = new TreeMap<>();
@@ -63,7 +66,10 @@ final class UnfinishedRanges {
     return Optional.ofNullable(available.higherEntry(offset)).map(Map.Entry::getValue);
   }
 
-  /** The offset at which so many records end; beyond any log unless there are more. */
+  /**
+   * Returns the offset of the last of the first {@code count} unfinished records, or Long.MAX_VALUE
+   * if there are no more than that many.
+   */
   long endOfFirst(long count) {
     if (count < totalRecords) {
       long left = count;

@@ -18,19 +18,19 @@ import org.apache.kafka.common.protocol.Errors;
  */
 record FetchAuthorization(
     Supplier<Access> access, Supplier<ClusterImage> images, boolean isFollower) {
-  /** The check of partitions that are read together. */
+  /** An authorization check that is applied to each partition of one read. */
   @FunctionalInterface
   interface Check {
     /**
-     * Checks a partition.
-     *
-     * @throws TopicAuthorizationException if the client may not fetch it
-     * @throws UnknownTopicIdException if that cannot be told
+     * Checks that the client may fetch a partition.
+     * @throws TopicAuthorizationException if it may not
+     * @throws UnknownTopicIdException if the topic ID is unknown, so that the ACLs cannot be
+     * checked
      */
     void accept(FetchedPartition.Key partition);
   }
 
-  /** The check by the client's present permissions. */
+  /** Returns a check of partitions against the client's current permissions. */
   Check now() {
     Access current = access.get();
     if (current.equals(Access.UNLIMITED)) {
@@ -47,7 +47,10 @@ record FetchAuthorization(
     };
   }
 
-  /** The topic's name. Without it there is no permission, though the node may have a replica. */
+  /**
+   * Returns the name of a fetched partition's topic for the ACL check. Throws if its ID is not in
+   * the metadata, even if the node has a replica.
+   */
   private String topic(FetchedPartition.Key partition) {
     return partition.byId()
         ? images

@@ -69,7 +69,10 @@ public final class FetchHandler extends Handler<FetchRequestData> {
   private final DelayedWatermark delayedWatermark;
   private final WokenReads consumersReads;
 
-  /** Their own, so that replication does not wait behind consumers. */
+  /**
+   * Runs the reads of woken follower fetches, separately from those of consumers so that
+   * replication does not wait behind them.
+   */
   private final WokenReads followersReads;
 
   private final int fetchMaxBytes;
@@ -97,7 +100,10 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     handle(request, call, Function.identity());
   }
 
-  /** Sends a throttled consumer only offsets and errors, at once. Its session goes on. */
+  /**
+   * Responds at once to a throttled consumer with offsets and errors but no records. Its fetch
+   * session stays valid.
+   */
   void handleWithoutRecords(FetchRequestData request, Call call) {
     handle(request.setMaxWaitMs(0), call, FetchReader::withoutRecords);
   }
@@ -160,7 +166,8 @@ public final class FetchHandler extends Handler<FetchRequestData> {
         };
     FetchSource<FetchResult> source = sources.apply(reader);
     FetchResult result = source.readFirst();
-    // A follower asks again, and its other partitions must not wait.
+    // Only consumers wait for new replicas. A follower retries, and its other partitions must not
+    // be delayed.
     if (!follower
         && result.lacksReplicas()
         && result.awaitReplicas(
@@ -210,7 +217,10 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     return Collections.unmodifiableSet(found);
   }
 
-  /** The broker epoch that proves a follower's identity. It counts only at a listener for nodes. */
+  /**
+   * Returns the broker epoch with which a follower proves its identity, or NO_BROKER_EPOCH if the
+   * request did not arrive at a listener for nodes.
+   */
   private long proof(FetchRequestData request, Call call) {
     return servesNodes.test(call.client().listenerName())
         ? request.replicaState().replicaEpoch()

@@ -15,10 +15,16 @@ import java.util.function.Predicate;
  */
 public record FetchLimits(
     int fetchMaxBytes, int fetchSessionSlots, Predicate<String> servesNodes, boolean readsByRack) {
-  /** A leader keeps so many sessions of one broker, which has at most so many fetchers. */
+  /**
+   * The maximum number of fetch sessions that a leader keeps for one follower broker, and so of
+   * that broker's fetchers per leader.
+   */
   public static final int MAX_SESSIONS_PER_FOLLOWER = 16;
 
-  /** From the settings. A standalone node accepts no followers. */
+  /**
+   * Reads the fetch limits from the node's settings. A standalone node accepts followers at no
+   * listener.
+   */
   public static FetchLimits of(NodeSettings settings, Set<String> listenersForNodes) {
     Set<String> forFollowers = settings.cluster().hasQuorum() ? listenersForNodes : Set.of();
     return new FetchLimits(

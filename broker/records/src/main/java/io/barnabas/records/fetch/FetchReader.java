@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the partitions of one fetch, in their order, within its bounds. Never waits. */
 final class FetchReader {
-  /** In place of a limit in bytes: not even a first batch is read. */
+  /** The byte limit that stands for reading no records at all, not even a first batch. */
   private static final int NO_RECORDS = -1;
 
   private final Replicas replicas;
@@ -34,11 +34,10 @@ final class FetchReader {
   private final Consumer consumer;
 
   /**
-   * The options of a reader that is no follower.
-   *
-   * @param committedOnly whether it skips the records of aborted transactions
-   * @param leaderOnly whether it can read from leaders only
-   * @param near the brokers in its rack, which it should prefer
+   * The options of a consumer's fetch.
+   * @param committedOnly whether its isolation level is read_committed
+   * @param leaderOnly whether its request version is too old to read from followers
+   * @param near the IDs of the brokers in its rack, which it should prefer
    */
   record Consumer(boolean committedOnly, boolean leaderOnly, Set<Integer> near) {
     private static final Consumer NONE = new Consumer(false, true, Set.of());
@@ -62,9 +61,8 @@ final class FetchReader {
   }
 
   /**
-   * For one request of a consumer.
-   *
-   * @param maxBytes the limit for all records; the first batch may be longer
+   * Creates the reader for one fetch request of a consumer.
+   * @param maxBytes the limit for all records, which the first batch may exceed
    */
   static FetchReader forConsumer(
       Replicas replicas, FetchAuthorization acls, int maxBytes, Consumer consumer) {
@@ -73,7 +71,9 @@ final class FetchReader {
     return new FetchReader(replicas, acls, maxBytes, upTo, consumer, null, null);
   }
 
-  /** For one request of a follower. */
+  /**
+   * Creates the reader for one fetch request of a follower, which reads up to the log end offset.
+   */
   static FetchReader forFollower(
       Replicas replicas, FetchAuthorization acls, int maxBytes, int broker, long brokerEpoch) {
     return new FetchReader(
@@ -91,16 +91,15 @@ final class FetchReader {
     return new FetchReader(replicas, acls, NO_RECORDS, upTo, consumer, asks, waits);
   }
 
-  /** Is called before each read, with the replica that will be read. */
+  /** A callback that gets each partition's replica just before it is read. */
   @FunctionalInterface
   interface Watcher {
     void found(FetchedPartition partition, Replica replica);
   }
 
   /**
-   * Reads some partitions; the caller takes the result over.
-   *
-   * @param others the number of the fetch's other partitions
+   * Reads the given partitions once. The caller must close the result.
+   * @param others the number of the fetch's partitions that are not read in this pass
    * @param first whether this is the request's first read, which reports a follower's progress
    */
   FetchResult read(List<FetchedPartition> partitions, int others, boolean first, Watcher watcher) {
@@ -146,8 +145,9 @@ final class FetchReader {
   }
 
   /**
-   * As {@link FetchResult#isQuiet}. A partition is never quiet for a follower that is out of sync.
-   * That follower may have all records before it is allowed back in the ISR.
+   * Returns whether the partition at an index needs no further read until its replica changes. That
+   * is never true for a follower outside the ISR, whose fetches must be seen so that it can rejoin
+   * even without new records.
    */
   boolean isQuiet(FetchResult result, int place) {
     Replica replica = result.replica(place);

@@ -38,9 +38,9 @@ final class FetchResponseBuilder {
   private @Nullable FetchableTopicResponse topic;
 
   /**
-   * For one request.
-   *
-   * @param committedOnly whether the reader skips the records of aborted transactions
+   * Creates the builder for one fetch request.
+   * @param committedOnly whether the client is read_committed, and so gets the list of aborted
+   * transactions
    */
   FetchResponseBuilder(Call call, CurrentLeaders leaders, boolean committedOnly) {
     this.call = call;
@@ -48,15 +48,15 @@ final class FetchResponseBuilder {
     this.committedOnly = committedOnly;
   }
 
-  /** A response that says only that the request does not fit its session. */
+  /** Builds a fetch response that has only a top-level error, such as for an invalid session. */
   static FetchResponseData refusal(Errors error, int sessionId) {
     return new FetchResponseData().setErrorCode(error.code()).setSessionId(sessionId);
   }
 
   /**
-   * Responds with all partitions. Opens a session if the client wants one and it fits.
-   *
-   * @param broker the follower's broker; empty for other clients
+   * Builds a response with all partitions, and opens a fetch session if the client wants one and
+   * there is capacity.
+   * @param broker the follower's broker ID; empty for other clients
    */
   FetchResponseData full(
       FetchContext.Full context, FetchResult result, FetchSessions sessions, OptionalInt broker) {
@@ -80,7 +80,10 @@ final class FetchResponseBuilder {
     return any;
   }
 
-  /** Responds with those partitions of a session that have news. */
+  /**
+   * Builds a response with only the session's partitions that have records, errors or changed
+   * offsets.
+   */
   FetchResponseData incremental(FetchContext.Incremental context, FetchResult result) {
     FetchSession session = context.session();
     boolean current =
@@ -109,7 +112,10 @@ final class FetchResponseBuilder {
     }
   }
 
-  /** Whether a partition has news for a session's client. Notes that news as sent. */
+  /**
+   * Returns whether a partition must be in an incremental response, because it has records, an
+   * error or changed offsets. Also records those offsets as sent.
+   */
   private static boolean isNews(FetchResult result, int place) {
     FetchedPartition partition = result.partition(place);
     ReplicaRead read = result.read(place);
@@ -169,7 +175,10 @@ final class FetchResponseBuilder {
     }
   }
 
-  /** In the order of their beginnings. kafkajs relies on that, though Kafka does not promise it. */
+  /**
+   * Returns a read's aborted transactions, sorted by first offset. kafkajs relies on that order,
+   * although Kafka does not promise it.
+   */
   private static List<AbortedTransaction> aborted(ReplicaRead read) {
     return read.records().abortedTransactions().stream()
         .map(one ->
@@ -180,7 +189,10 @@ final class FetchResponseBuilder {
         .toList();
   }
 
-  /** The part of the response for a topic: the last one, or a new one. */
+  /**
+   * Returns the response's last topic entry if it is for the partition's topic, and otherwise
+   * appends a new one.
+   */
   private FetchableTopicResponse topic(FetchedPartition.Key key) {
     FetchableTopicResponse last = topic;
     if (last != null && last.topicId().equals(key.topicId()) && last.topic().equals(key.topic())) {

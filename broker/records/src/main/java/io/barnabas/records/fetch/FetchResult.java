@@ -19,11 +19,11 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of one pass over the partitions of a fetch, by their places in the list. Owns the
- * reads until they are taken or closed. For one thread at a time.
+ * The results of one pass over a fetch's partitions, by their index in the list. It owns the reads
+ * until they are put into a response or closed. Used by one thread at a time.
  */
 final class FetchResult implements FetchSource.Result {
-  /** Means that no other replica is nearer to the client. */
+  /** The preferred read replica that means that the client should keep reading from this broker. */
   static final int NONE_NEARER = FetchResponse.INVALID_PREFERRED_REPLICA_ID;
 
   private static final Set<Errors> LACKING =
@@ -46,9 +46,8 @@ final class FetchResult implements FetchSource.Result {
   private boolean lacksReplicas;
 
   /**
-   * Has no results yet.
-   *
-   * @param others the number of the fetch's other partitions, which have no news
+   * Creates an empty result for the given partitions.
+   * @param others the number of the fetch's other partitions, which are unchanged and not read
    */
   FetchResult(List<FetchedPartition> partitions, int others, ReadLimit upTo) {
     this.partitions = partitions;
@@ -70,7 +69,7 @@ final class FetchResult implements FetchSource.Result {
     return partitions.get(place);
   }
 
-  /** Takes the read over. */
+  /** Stores the successful read of the partition at an index, and takes ownership of it. */
   void found(int place, Replica replica, ReplicaRead read) {
     replicas[place] = replica;
     reads[place] = read;
@@ -81,9 +80,9 @@ final class FetchResult implements FetchSource.Result {
   }
 
   /**
-   * Notes a partition that the client should read at another broker. The fetch must not wait then.
-   *
-   * @param read has no records
+   * Stores that the client should read the partition at an index from another broker, which makes
+   * the fetch respond at once.
+   * @param read a read with offsets but no records
    */
   void nearer(int place, Replica replica, ReplicaRead read, int broker) {
     found(place, replica, read);
@@ -128,12 +127,15 @@ final class FetchResult implements FetchSource.Result {
     lacksReplicas |= error == Errors.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** Whether a partition was unknown, or is not served here. */
+  /** Returns whether any partition was unknown or is not served by this node. */
   boolean lacksReplicas() {
     return lacksReplicas;
   }
 
-  /** Waits for those partitions. Returns whether one of them has an open replica now. */
+  /**
+   * Waits briefly for this node to open the replicas of the partitions that were unknown or not
+   * served here. Returns whether any of them is open now.
+   */
   boolean awaitReplicas(ReplicaLookup lookup) {
     boolean isAnyOpen = false;
     for (int i = 0; i < errors.length; i++) {
@@ -148,23 +150,29 @@ final class FetchResult implements FetchSource.Result {
     return isAnyOpen;
   }
 
-  /** NONE if there is a read. */
+  /** Returns the error of the partition at an index, or NONE if it was read. */
   Errors error(int place) {
     Errors error = errors[place];
     return error == null ? Errors.NONE : error;
   }
 
-  /** For a partition that cannot be read: where its log starts, -1 if that does not matter. */
+  /**
+   * Returns the log start offset to report with OFFSET_OUT_OF_RANGE for the partition at an index,
+   * and -1 for any other result.
+   */
   long logStartOffset(int place) {
     return error(place) == Errors.OFFSET_OUT_OF_RANGE ? logStarts[place] : -1;
   }
 
-  /** The read at a place. Its offsets stay available after it was closed. */
+  /**
+   * Returns the read of the partition at an index, or null if it failed. Its offsets remain
+   * available after it is closed.
+   */
   @Nullable ReplicaRead read(int place) {
     return reads[place];
   }
 
-  /** The replica that was read, if it could be. */
+  /** Returns the replica of the partition at an index, or null if it could not be read. */
   @Nullable Replica replica(int place) {
     return replicas[place];
   }
@@ -175,8 +183,8 @@ final class FetchResult implements FetchSource.Result {
   }
 
   /**
-   * Whether the partition has no news for the client until its replica changes. The caller holds
-   * the lock of the client's session.
+   * Returns whether the client is up to date on the partition at an index, so that it needs no read
+   * until its replica changes. The caller must hold the session's lock.
    */
   boolean isQuiet(int place) {
     ReplicaRead read = reads[place];
@@ -188,7 +196,10 @@ final class FetchResult implements FetchSource.Result {
             .hasAll(read.highWatermark(), read.logStartOffset(), read.readableEnd());
   }
 
-  /** Whether another pass might have another result. */
+  /**
+   * Returns whether a replica has changed since it was read, or a download was pending, so that
+   * reading again might give another result.
+   */
   boolean isOutdated() {
     for (int i = 0; i < reads.length; i++) {
       Replica replica = replicas[i];

@@ -17,10 +17,16 @@ import org.apache.kafka.common.requests.FetchMetadata;
  * and the node reads only the partitions that may have news. Thread-safe.
  */
 final class FetchSession {
-  /** All partitions are read this often, because a log's start can move without a callback. */
+  /**
+   * The interval at which all partitions of a session are read, because a log start offset can move
+   * without a notification.
+   */
   private static final long ALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A partition with its entries in the session and its listener, without its name. */
+  /**
+   * The estimated heap use of one partition in a session, with its map entries and listener but
+   * without its topic name.
+   */
   private static final int PARTITION_BYTES = 400;
 
   private final int id;
@@ -29,7 +35,7 @@ final class FetchSession {
   private final ReentrantLock lock = new ReentrantLock();
   private final ReadyPartitions ready = new ReadyPartitions();
 
-  // Under the lock.
+  // Guarded by lock.
   private final Map<FetchedPartition.Key, FetchedPartition> partitions = new LinkedHashMap<>();
   private long bytes;
   private long allReadNanos;
@@ -38,12 +44,15 @@ final class FetchSession {
   /** The epoch that the next request must have. */
   private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
 
-  /** Guarded by the lock of {@link FetchSessions}, which evicts by these values. */
+  /**
+   * The monotonic time of the session's last use. It and the size are guarded by the lock of {@link
+   * FetchSessions}, which evicts by them.
+   */
   private long lastUsedMs;
 
   private long size;
 
-  /** All partitions are due for a read. */
+  /** Creates a session in which all partitions are due for a read. */
   FetchSession(int id, boolean usesTopicIds, long nowMs, List<FetchedPartition> fetched) {
     this.id = id;
     this.usesTopicIds = usesTopicIds;
@@ -80,14 +89,14 @@ final class FetchSession {
     }
   }
 
-  /** The partitions that may have news for the client. */
+  /** Returns the set of the session's partitions that may have changed and must be read. */
   ReadyPartitions ready() {
     return ready;
   }
 
   /**
-   * Takes the partitions that are due for a read. The caller must add back those that are not
-   * quiet.
+   * Removes and returns the partitions that are due for a read, which every five seconds are all of
+   * them. The caller must add back those on which the client is not up to date.
    */
   ReadyPartitions.Taken takeReady(long nowNanos) {
     lock.lock();
@@ -199,7 +208,7 @@ final class FetchSession {
     lastUsedMs = nowMs;
   }
 
-  /** The bytes at the last count. */
+  /** Returns the session's heap bytes as last accounted by the session cache. */
   long size() {
     return size;
   }

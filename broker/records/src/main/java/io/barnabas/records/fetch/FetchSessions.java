@@ -34,7 +34,7 @@ final class FetchSessions {
   private final HeapAllowance heap;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The least recently used one first. */
+  /** The consumers' fetch sessions by ID, least recently used first. */
   private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   private final FollowerSessions ofBrokers;
@@ -186,7 +186,10 @@ final class FetchSessions {
     }
   }
 
-  /** A session that outgrows the bound is given up; its client then opens another, or none. */
+  /**
+   * Updates the accounted size of a session, and evicts it if the heap limit is exceeded. Its
+   * client then opens a new session or fetches without one.
+   */
   private void count(FetchSession session, long size) {
     lock.lock();
     try {

@@ -36,7 +36,7 @@ public final class FetchSettings {
                   + " consumer's rack that has the records. LeaderSelector always chooses the"
                   + " leader. No other classes are accepted.");
 
-  /** For the node's catalog. */
+  /** The declarations of the fetch settings, for the node's catalog of settings. */
   public static final Declarations ALL = DECLARE.build();
 
   private FetchSettings() {}

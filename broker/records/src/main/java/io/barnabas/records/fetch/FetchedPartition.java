@@ -44,19 +44,30 @@ final class FetchedPartition {
   private final int currentLeaderEpoch;
   private final int lastFetchedEpoch;
 
-  /** The offsets that a follower reports. Some consumers send meaningless zeros in these fields. */
+  /**
+   * The high watermark that a follower reports; the next two fields are its log start offset and
+   * compacted end. They are ignored for consumers, some of which send meaningless zeros.
+   */
   private final long knownHighWatermark;
 
   private final long logStart;
   private final long compactedEnd;
 
-  /** The follower whose compacted end the leader has taken; -1 until then. */
+  /**
+   * The broker ID of the follower whose compacted end was reported to the leader, or -1 until then.
+   */
   private volatile int reporter = -1;
 
-  /** Cached until it cannot be read, so that a session looks up each partition only once. */
+  /**
+   * The partition's replica, cached while it stays readable so that a session looks it up only
+   * once.
+   */
   private volatile @Nullable Replica replica;
 
-  /** Kept for the next read, which mostly is the same; immutable, so a race does no harm. */
+  /**
+   * The last read specification, cached because the next is usually the same. It is immutable, so a
+   * data race is harmless.
+   */
   private @Nullable FetchSpec lastSpec;
 
   private @Nullable Replica listenedTo;
@@ -86,12 +97,15 @@ final class FetchedPartition {
     return fetchOffset;
   }
 
-  /** The limit for the records, 0 or more. */
+  /** Returns the client's byte limit for this partition's records, which is never negative. */
   int maxBytes() {
     return maxBytes;
   }
 
-  /** Has the leader check its log, which diverges from the follower's at an offset. */
+  /**
+   * Makes the leader check its own log for lost records if the follower's high watermark is above
+   * the offset at which their logs diverge.
+   */
   void reportHighWatermark(Replica leader, int follower, long divergesAt) {
     if (knownHighWatermark != Long.MAX_VALUE && knownHighWatermark > divergesAt) {
       leader.checkAgainstFollower(follower, lastFetchedEpoch, divergesAt, knownHighWatermark);
@@ -106,7 +120,10 @@ final class FetchedPartition {
     }
   }
 
-  /** How far the other replicas have compacted, for a follower that has reported its own end. */
+  /**
+   * Returns the offset up to which the other replicas have compacted, for a follower that has
+   * reported its own, and otherwise NONE.
+   */
   long compactedByOthers() {
     Replica known = replica;
     return reporter < 0 || known == null
@@ -115,8 +132,9 @@ final class FetchedPartition {
   }
 
   /**
-   * Whether a follower needs a newer high watermark (KIP-1166), or still has records that this node
-   * has deleted. A DeleteRecords request may wait for the follower to delete them.
+   * Returns whether a follower must be sent this high watermark (KIP-1166) or log start offset,
+   * because its own is lower. A DeleteRecords request may be waiting for the follower to delete
+   * records.
    */
   boolean awaits(long highWatermark, long logStartOffset) {
     return Math.min(highWatermark, fetchOffset) > knownHighWatermark
@@ -124,9 +142,8 @@ final class FetchedPartition {
   }
 
   /**
-   * The replica to read from.
-   *
-   * @throws ApiException as {@link Replicas#require}
+   * Returns this node's replica of the partition, cached while it stays readable.
+   * @throws ApiException if the partition is unknown or not served here
    */
   Replica replica(Replicas replicas) {
     Replica known = replica;
@@ -154,7 +171,10 @@ final class FetchedPartition {
     return known == null ? -1 : known.log().view().logStartOffset();
   }
 
-  /** A sentence about the offsets of the replica that was found last. */
+  /**
+   * Returns a sentence with the log start and end offsets of the partition's replica, to explain an
+   * OFFSET_OUT_OF_RANGE error.
+   */
   String foundRange() {
     Replica known = replica;
     return known == null
@@ -163,7 +183,10 @@ final class FetchedPartition {
             .formatted(known.view().logStartOffset(), known.view().logEndOffset());
   }
 
-  /** The order for a read, limited to the space that is left in the response. */
+  /**
+   * Returns the specification for reading this partition, limited to the bytes left in the
+   * response.
+   */
   FetchSpec spec(int remainingBytes, boolean atLeastOneBatch, ReadLimit upTo, boolean leaderOnly) {
     int most = Math.min(maxBytes, remainingBytes);
     FetchSpec last = lastSpec;
@@ -194,7 +217,10 @@ final class FetchedPartition {
 
   // --- the session's state, under the session's lock
 
-  /** Takes over the state of the partition that this one replaces. */
+  /**
+   * Copies the cached replica, the listener and the last sent offsets from the session entry that
+   * this object replaces.
+   */
   void follows(FetchedPartition before) {
     replica = before.replica;
     listenedTo = before.listenedTo;
@@ -218,8 +244,9 @@ final class FetchedPartition {
   }
 
   /**
-   * Whether the client has these bounds and all readable records. A follower forgets the bounds in
-   * each new leader epoch, so its own report counts too.
+   * Returns whether the client has all readable records and was sent this high watermark and log
+   * start offset. A follower's own report is checked too, because it resets those offsets in each
+   * new leader epoch.
    */
   boolean hasAll(long highWatermark, long logStartOffset, long readableEnd) {
     return highWatermark == sentHighWatermark
@@ -228,7 +255,10 @@ final class FetchedPartition {
         && !awaits(highWatermark, logStartOffset);
   }
 
-  /** Whether these bounds are new to the client. Notes them as sent. */
+  /**
+   * Returns whether the high watermark or log start offset differs from those last sent to the
+   * client, and records them as sent.
+   */
   boolean boundsChanged(long highWatermark, long logStartOffset) {
     boolean changed = highWatermark != sentHighWatermark || logStartOffset != sentLogStartOffset;
     sentHighWatermark = highWatermark;
@@ -236,7 +266,10 @@ final class FetchedPartition {
     return changed;
   }
 
-  /** The client was told of an error, so the next response without one must be sent. */
+  /**
+   * Records that the client was sent an error, so that the partition is included in the next
+   * response even if its offsets are unchanged.
+   */
   void errorSent() {
     sentHighWatermark = NEVER_SENT;
   }

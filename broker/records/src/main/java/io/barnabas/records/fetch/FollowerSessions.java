@@ -20,14 +20,13 @@ final class FollowerSessions {
   private final Consumer<FetchSession> closer;
   private final Map<Integer, Entry> byId = new HashMap<>();
 
-  /** Each list has the least recently used session first. */
+  /** The fetch sessions by follower broker ID, each list least recently used first. */
   private final Map<Integer, List<FetchSession>> byBroker = new HashMap<>();
 
   /**
-   * Has no sessions yet.
-   *
-   * @param heap for the sessions of all brokers; one may have half of its declared limit
-   * @param closer gets each session that is removed
+   * Creates an empty cache of followers' fetch sessions.
+   * @param heap the heap share for all followers' sessions, of which one broker may use half
+   * @param closer is called with each session that is removed
    */
   FollowerSessions(HeapAllowance heap, Consumer<FetchSession> closer) {
     this.heap = heap;
@@ -73,7 +72,10 @@ final class FollowerSessions {
     return byId.containsKey(id);
   }
 
-  /** Finds a session, and notes its use. */
+  /**
+   * Returns the session with this ID and marks it as most recently used, or returns null if there
+   * is none.
+   */
   @Nullable FetchSession use(int id) {
     Entry entry = byId.get(id);
     if (entry == null) {

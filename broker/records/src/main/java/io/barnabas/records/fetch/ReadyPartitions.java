@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The partitions that may have news for a session's client, oldest first. Each change of a replica
- * adds its partition and wakes the waiting fetch. Thread-safe. The lock is held only briefly,
- * because the threads that append and fsync take it too.
+ * The partitions of a fetch session that may have changed and must be read, oldest first. Each
+ * change of a replica adds its partition and wakes the waiting fetch. Thread-safe; the lock is held
+ * only briefly, because the threads that append and fsync take it too.
  */
 final class ReadyPartitions {
   private final ReentrantLock lock = new ReentrantLock();
@@ -20,7 +20,10 @@ final class ReadyPartitions {
 
   private static void doNothing() {}
 
-  /** The partitions that were ready, and the number of changes until then. */
+  /**
+   * The partitions removed for one read, with the change counter at that moment, by which later
+   * changes are detected.
+   */
   record Taken(List<FetchedPartition.Key> keys, long changes) {}
 
   /** Adds a partition whose replica has changed, and wakes the waiting fetch. */

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fetch in a session. It reads only the partitions that may have news for the client. The others
- * are quiet: the client knows all about them, and the session listens to their replicas.
+ * A fetch within a fetch session. It reads only the partitions that may have changed. The client is
+ * up to date on the others, and the session listens to their replicas.
  */
 final class SessionFetch implements FetchSource<FetchResult> {
   private final FetchReader reader;
@@ -57,8 +57,8 @@ final class SessionFetch implements FetchSource<FetchResult> {
   }
 
   /**
-   * The partitions that must be read again even without a change. Those with records in this result
-   * come last.
+   * Returns the partitions that must be read again even if their replicas do not change. Those that
+   * returned records come last, for fairness.
    */
   private List<FetchedPartition.Key> unquiet(FetchResult result) {
     List<FetchedPartition.Key> unsent = new ArrayList<>();

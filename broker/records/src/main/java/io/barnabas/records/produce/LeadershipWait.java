@@ -6,8 +6,9 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 
 /**
- * Lets a client wait until this node learns that it leads, because the client may have heard that
- * first. If several requests for one partition come to the wrong node, only the first one waits.
+ * Makes a produce request wait briefly for this node to learn that it is the new leader, because
+ * the client may have learned that first. If several requests for one partition come to the wrong
+ * node, only the first waits.
  */
 final class LeadershipWait {
   private final World world;
@@ -17,9 +18,8 @@ final class LeadershipWait {
   }
 
   /**
-   * Waits while the replica follows and may lead soon.
-   *
-   * @param deadlineNanos the end of the wait, on the world's clock
+   * Blocks while the replica is a follower that may be about to become the leader.
+   * @param deadlineNanos the end of the wait, on the monotonic clock
    */
   void await(Replica replica, long deadlineNanos) {
     if (!replica.mayLeadSoon()) {

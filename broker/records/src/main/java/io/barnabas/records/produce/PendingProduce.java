@@ -41,7 +41,10 @@ final class PendingProduce {
   private final Countdown countdown = new Countdown(this::send);
   private boolean waitsForFollowers;
 
-  /** Null unless this request is measured. Set before the countdown starts. */
+  /**
+   * Measures how long this request waits for the disk and the followers, or is null if it is not
+   * sampled. It is set before the countdown starts.
+   */
   private @Nullable WaitSample sample;
 
   PendingProduce(Call call, CurrentLeaders leaders, @Nullable Acks acks, int topics) {
@@ -66,7 +69,7 @@ final class PendingProduce {
     return topicResponse;
   }
 
-  /** Begins the part of a partition, which says for now that nothing was appended. */
+  /** Adds a partition's entry to the response, with base offset -1 until an append succeeds. */
   PartitionProduceResponse partition(TopicProduceResponse topic, int index) {
     PartitionProduceResponse partition =
         new PartitionProduceResponse().setIndex(index).setBaseOffset(-1);
@@ -74,7 +77,7 @@ final class PendingProduce {
     return partition;
   }
 
-  /** The response has to wait until an append is acknowledged. */
+  /** Registers an append whose acknowledgement the response must wait for. Does not block. */
   void await(Replica replica, PartitionProduceResponse partition, AppendTicket ticket) {
     waitsForFollowers |= acks == Acks.ALL && replica.inSyncReplicas().size() > 1;
     Awaited wait = new Awaited(replica.id().topic(), partition, ticket);
@@ -118,7 +121,8 @@ final class PendingProduce {
       if (failed == Errors.NONE) {
         call.respondNothing();
       } else {
-        // A producer with acks=0 reads no responses, so only this tells it.
+        // A producer with acks=0 reads no responses, so closing the connection is the only way to
+        // signal the error.
         call.close("A produce request with acks=0 was refused with " + failed);
       }
       return;

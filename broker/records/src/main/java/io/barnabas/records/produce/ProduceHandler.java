@@ -83,10 +83,16 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   private static final int FIRST_WITH_TOPIC_IDS = 13;
   private static final int FIRST_WITH_ZSTD = 7;
 
-  /** The only client that may write to Kafka's internal topics. None may write to our own. */
+  /**
+   * The only client ID that may produce to Kafka's internal topics. No client may produce to those
+   * of Barnabas.
+   */
   private static final String ADMIN_CLIENT = "__admin_client";
 
-  /** Every live node learns of a new leader in much less time. */
+  /**
+   * How long a produce request waits for this node to learn that it has become the leader. Every
+   * live node learns of a new leader in much less time.
+   */
   private static final long NEWS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final World world;
@@ -152,7 +158,11 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         && call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId);
   }
 
-  /** Appends at once if the coordinator need not be asked. Otherwise holds the connection. */
+  /**
+   * Appends a request's transactional batches after verifying them with the transaction
+   * coordinator. If the coordinator must be asked, the connection's later requests are held back
+   * until the append.
+   */
   private void appendVerified(Request request) {
     Call call = request.call();
     CompletableFuture<VerifiedBatches> verified = verify(request);
@@ -218,7 +228,10 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   private record Request(
       ProduceRequestData data, Call call, ReplicaLookup replicas, long leadershipDeadlineNanos) {}
 
-  /** Only for the handler's own thread. */
+  /**
+   * Appends a request's batches, and defers their flush and replication until the connection has
+   * handled its current burst of requests. It must run on the handler's thread.
+   */
   private void appendInBurst(Request request, Guards guards) {
     Call call = request.call();
     if (append(request, call::runAfterProduceBurst, guards).waitsForFollowers()) {
@@ -324,14 +337,20 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         .recordRefusal(RefusedWrites.of(name(topic, call), refusal.index(), error, reason));
   }
 
-  /** Empty if the request has an unknown topic id. */
+  /**
+   * Returns the name of a topic in the request, or empty if the request has a topic ID that is
+   * unknown.
+   */
   private Optional<String> name(TopicProduceData topic, Call call) {
     return call.version() >= FIRST_WITH_TOPIC_IDS
         ? images.get().topicById(topic.topicId()).map(TopicImage::name)
         : Optional.of(topic.name());
   }
 
-  /** Only a leader's log is asked: a node with a hung disk must refuse without the log's lock. */
+  /**
+   * Returns a test of whether the replica's log has state for a producer ID. It is false on a
+   * non-leader without consulting the log, whose lock a hung disk may be holding.
+   */
   private static LongPredicate knownProducers(Replica replica) {
     return id -> replica.isLeader() && replica.log().knowsProducer(id);
   }

@@ -15,8 +15,8 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 
 /**
- * Slows producers down to their quotas, producer_byte_rate. A request is carried out at once, and
- * the producer's next request waits.
+ * Enforces the producer_byte_rate quota. A request is processed at once, and the connection's next
+ * request is delayed.
  */
 public final class ProduceQuotaHandler extends Handler<ProduceRequestData> {
   private final Quotas quotas;

@@ -28,9 +28,8 @@ final class ProducedBatch {
   private ProducedBatch() {}
 
   /**
-   * The records, if any were sent.
-   *
-   * @throws InvalidRecordException if the request has null there
+   * Returns a partition's records, checking that they are not null.
+   * @throws InvalidRecordException if they are null
    */
   static BaseRecords present(@Nullable BaseRecords records) {
     if (records == null) {
@@ -83,7 +82,10 @@ final class ProducedBatch {
         && (batches.getShort(batches.position() + ATTRIBUTES_OFFSET) & TRANSACTIONAL) != 0;
   }
 
-  /** A partition's batch, if its header is complete and names a producer. */
+  /**
+   * Returns the buffer of a partition's batch if its header is complete and has a producer ID, and
+   * otherwise empty.
+   */
   static Optional<ByteBuffer> headerOfProducer(@Nullable BaseRecords records) {
     if (!(records instanceof MemoryRecords some)) {
       return Optional.empty();

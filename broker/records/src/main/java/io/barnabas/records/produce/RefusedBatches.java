@@ -12,22 +12,28 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Keeps a batch from overtaking the one before it, which was refused and will be sent again. A log
- * takes any sequence from a producer that it does not know. If it took the second batch, the first
- * would be out of order for good. So the second gets the same error as the first. Thread-safe.
- *
- * <p>A batch that was refused here passes at its next try, unless an earlier one was refused again
- * meanwhile. So an outdated entry costs one retry, and entries need no time limit.
+ * Keeps an idempotent producer's batch from overtaking an earlier batch that was refused and will
+ * be retried. A log accepts any sequence from an unknown producer, so appending the second batch
+ * would leave the first permanently out of order. The second therefore gets the same error as the
+ * first. Thread-safe.
+ * <p>A batch refused here passes on its next attempt, unless an earlier batch was refused again
+ * meanwhile. So a stale entry costs one retry, and entries need no expiry.
  */
 public final class RefusedBatches {
-  /** A client can invent any number of producers. */
+  /** The limit for remembered refusals, because a client can invent any number of producer IDs. */
   private static final int MOST_ENTRIES = 10_000;
 
-  /** A topic's name may be long, so its hash stands for it. A collision costs one retry. */
+  /**
+   * Identifies a producer in one partition. It stores a hash of the topic because names can be
+   * long; a collision only costs one retry.
+   */
   private record Key(long producerId, short producerEpoch, int topicHash, int partition) {}
 
   private record Refused(int firstSequence, Errors error) {
-    /** Sequences begin again with 0 after the greatest integer. */
+    /**
+     * Returns whether the refused batch's first sequence number precedes the given one, allowing
+     * for wrap-around to 0 after the largest integer.
+     */
     boolean comesBefore(int sequence) {
       int distance = (sequence - firstSequence) & Integer.MAX_VALUE;
       return distance > 0 && distance <= Integer.MAX_VALUE / 2;
@@ -59,10 +65,11 @@ public final class RefusedBatches {
   }
 
   /**
-   * Checks a batch that is about to be appended.
-   *
-   * @param isKnown whether the log knows a producer, and so checks its sequences itself
-   * @throws ApiException if the batch would overtake; the caller must {@link #note} that, too
+   * Refuses a batch that would overtake an earlier refused batch of the same producer.
+   * @param isKnown tests whether the log has state for a producer ID, and so checks its sequences
+   * itself
+   * @throws ApiException with the earlier batch's error; the caller must {@link #note} this refusal
+   * too
    */
   public void check(TopicProduceData topic, PartitionProduceData data, LongPredicate isKnown) {
     Optional<ByteBuffer> header = ProducedBatch.headerOfProducer(data.records());

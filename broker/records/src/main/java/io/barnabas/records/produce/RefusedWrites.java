@@ -13,7 +13,10 @@ import org.apache.kafka.common.protocol.Errors;
 final class RefusedWrites {
   private RefusedWrites() {}
 
-  /** A write that was not appended. */
+  /**
+   * Describes, for the table of clients, a produce request that was refused before its records were
+   * appended.
+   */
   static RefusedRequest of(
       Optional<String> topic, int partition, Errors error, ApiException reason) {
     return RefusedRequest.of(ApiKeys.PRODUCE, error)
@@ -21,14 +24,20 @@ final class RefusedWrites {
         .withMessage(isDiskFull(reason) ? Refusal.DISK_FULL : ErrorMessages.messageOf(reason));
   }
 
-  /** The log and the operating system say so only in words, which also name files. */
+  /**
+   * Returns whether a storage error was caused by a full disk. Only the message shows that, and it
+   * is not passed on because it names files.
+   */
   private static boolean isDiskFull(ApiException reason) {
     String message = String.valueOf(reason.getMessage());
     return reason instanceof KafkaStorageException
         && (message.endsWith("the disk is full") || message.endsWith("No space left on device"));
   }
 
-  /** A write that was appended, but not acknowledged. */
+  /**
+   * Describes, for the table of clients, a write that was appended but then failed to be
+   * acknowledged.
+   */
   static RefusedRequest afterAppend(String topic, int partition, Errors outcome) {
     return RefusedRequest.of(ApiKeys.PRODUCE, outcome)
         .withResource(Optional.of(topic), partition)

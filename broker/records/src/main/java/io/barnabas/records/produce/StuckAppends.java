@@ -11,8 +11,8 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Tells which requests append to a partition that this node stands aside from. A connection need
- * not wait for such a request if the disk delays it, because another node will lead the partition.
+ * Tests whether a request produces to a partition that refuses clients because its disk is hung. A
+ * connection need not wait for such a request, because another node will take over the partition.
  * Thread-safe.
  */
 public record StuckAppends(Replicas replicas) implements Predicate<ApiMessage> {

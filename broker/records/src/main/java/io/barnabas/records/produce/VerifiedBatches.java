@@ -32,10 +32,16 @@ final class VerifiedBatches {
 
   private final String transactionalId;
 
-  /** Producers repeat records after NOT_ENOUGH_REPLICAS without looking for another leader. */
+  /**
+   * Translates verification errors for the client's version. An unavailable coordinator becomes
+   * NOT_ENOUGH_REPLICAS, which producers retry without looking for another leader.
+   */
   private final VerificationErrors told;
 
-  /** By identity, as a request may name a partition twice. */
+  /**
+   * The error of each refused batch. The keys compare by identity, because a request may name a
+   * partition twice.
+   */
   private final IdentityHashMap<PartitionProduceData, ApiException> refused =
       new IdentityHashMap<>();
 
@@ -93,7 +99,10 @@ final class VerifiedBatches {
     }
   }
 
-  /** Asks the coordinator, if any batch begins the transaction in its partition. Never fails. */
+  /**
+   * Asks the transaction coordinator to verify or add the partitions in which a batch begins the
+   * transaction, and records its errors per batch. The future never fails.
+   */
   CompletableFuture<VerifiedBatches> ask(TransactionVerifier verifier) {
     if (asked.isEmpty() || isMixed) {
       return CompletableFuture.completedFuture(this);
@@ -120,9 +129,9 @@ final class VerifiedBatches {
   }
 
   /**
-   * The guard for a batch's append.
-   *
-   * @throws ApiException if the batch may not be appended
+   * Returns the verification guard to pass to a batch's append, or empty for a non-transactional
+   * batch.
+   * @throws ApiException if the batch was refused
    */
   Optional<VerificationGuard> guard(PartitionProduceData batch) {
     if (isMixed) {

@@ -20,7 +20,7 @@ final class WaitSample implements AppendListener {
     beganNanos = clock.nanoTime();
   }
 
-  /** Hears that the leader's disk is done. */
+  /** Records how long the leader's flush of the write took. */
   @Override
   public void accept(Errors outcome) {
     diskNanos = clock.nanoTime() - beganNanos;
@@ -31,7 +31,10 @@ final class WaitSample implements AppendListener {
     return isOver;
   }
 
-  /** Called when the write gets its response. */
+  /**
+   * Ends the measurement when the response is sent, and adds the times spent on the disk and on the
+   * followers to the client's activity.
+   */
   void end(ClientActivity client) {
     isOver = true;
     long nanos = clock.nanoTime() - beganNanos;

@@ -45,13 +45,17 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   private static final int MAX_BATCH = 2_000;
   private static final int TIMEOUT_MS = 5_000;
 
-  /** The time limit for this node's own controller, to which {@link #TIMEOUT_MS} does not apply. */
+  /**
+   * The timeout for a report to a controller on this same node, to which {@link #TIMEOUT_MS} does
+   * not apply.
+   */
   private static final long MOST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /**
-   * Up to 0.8 s. Not longer, because a leader with damaged data is replaced only after its report.
+   * How often the retry delay doubles, which caps it at 0.8 s. It stays short because a leader with
+   * corrupt data is replaced only after its report.
    */
   private static final int MOST_DOUBLINGS = 4;
 
@@ -70,20 +74,22 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   private record Replica(Uuid topicId, int partition) {}
 
   /**
-   * The newest report about a replica.
-   *
-   * @param directory where it is intact; empty if it is corrupt
+   * The latest report about where a local replica is stored.
+   * @param directory the data directory in which it is intact; empty if it is corrupt
    * @param repairedIn the version of the replica that was repaired, if it was
    */
   private record Report(Optional<Uuid> directory, Optional<ReplicaVersion> repairedIn) {}
 
-  // Only the thread uses these.
+  // Only the reporting thread uses these fields.
   private ClusterImage looked = ClusterImage.empty("");
   private List<Assignment> elsewhere = List.of();
   private final Map<Assignment, PartitionImage> refused = new HashMap<>();
   private int failures;
 
-  /** Compares each new image with the replicas' directories. */
+  /**
+   * Starts the thread that compares each new metadata image with the replicas' actual directories,
+   * and reports differences.
+   */
   DirectoryReports(
       World world, NodeIdentity self, Controller controller, ActiveController activeController) {
     status = world.tasks().of(RecordsDeclarations.DIRECTORY_REPORTS);
@@ -165,7 +171,10 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     }
   }
 
-  /** This start's registration. Empty until the cluster has it; reports would be refused before. */
+  /**
+   * Returns this process's broker registration, or empty until it appears in the metadata. Reports
+   * would be refused before that.
+   */
   private Optional<MetadataRecord.BrokerImage> registration() {
     return looked
         .broker(self.id())
@@ -272,8 +281,8 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   /**
-   * Whether the controller has marked the replica since the report was made. Only a repair of that
-   * generation may change its health then.
+   * Returns whether a report is superseded because the controller has since marked the replica as
+   * not intact. Only a repair of the replica's current version may change its health then.
    */
   private boolean isObsolete(Replica replica, Report report) {
     PartitionImage known = looked.partition(replica.topicId(), replica.partition()).orElseThrow();
@@ -302,7 +311,10 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
    * @param refused the refused reports with their errors
    */
   private record Outcome(Optional<String> problem, Map<Assignment, Errors> refused) {
-    /** The thread compares again and repeats the reports that are still needed. */
+    /**
+     * The outcome if no response arrived in time. The thread then compares again and resends the
+     * reports that are still needed.
+     */
     static final Outcome UNKNOWN = new Outcome(Optional.empty(), Map.of());
 
     static Outcome failed(String why) {

@@ -45,17 +45,17 @@ final class FollowerSession {
   }
 
   /**
-   * Begins a new session with the next request, because the leader has lost this one or lacks
-   * partitions of it.
+   * Discards the fetch session, so that the next request is a full fetch. It is used when the
+   * leader may have lost the session or some of its partitions.
    */
   void forget() {
     next = FetchMetadata.INITIAL;
   }
 
   /**
-   * The request for an order that {@link WantedPartitions} has already taken.
-   *
-   * @param sharers how many sessions share the limit for the records in a response
+   * Builds the next fetch request for an update that has already been applied to {@link
+   * WantedPartitions}.
+   * @param sharers the number of sessions that share the limit for a response's records
    */
   FetchRequestData request(FetchSessionUpdate order, int sharers) {
     Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
@@ -100,7 +100,10 @@ final class FollowerSession {
     return partition;
   }
 
-  /** The results for the requested partitions. The response must have no error. */
+  /**
+   * Advances the session from a response without a top-level error, and returns its results for the
+   * partitions that this node still fetches.
+   */
   List<FetchedPartition> take(FetchResponseData response) {
     next =
         response.sessionId() == FetchMetadata.INVALID_SESSION_ID

@@ -23,8 +23,8 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
   private static final short VERSION = 18;
 
   /**
-   * No limit: a leader always returns the first batch whole, and that may date from a time when
-   * longer requests were allowed. A follower that refused it could never continue.
+   * The size limit of a fetch response, which is effectively unlimited. A leader always returns the
+   * first batch whole, and a follower that refused an oversized batch could never continue.
    */
   private static final int MAX_REPLY_BYTES = Integer.MAX_VALUE - Integer.BYTES;
 
@@ -32,8 +32,8 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
   private static final long MAX_IDLE_MS = 60_000;
 
   /**
-   * Added to the time for which the leader may delay its reply. It can be long, because the cluster
-   * metadata shows if the leader is gone.
+   * The network timeout of a fetch, in addition to its maximum wait. It can be long, because the
+   * cluster metadata shows when the leader is gone.
    */
   private static final int REPLY_TIMEOUT_MS = 30_000;
 

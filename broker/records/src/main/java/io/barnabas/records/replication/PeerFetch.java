@@ -25,17 +25,21 @@ public final class PeerFetch implements LeaderConnector {
    * @param partitionMaxBytes the limit for the records of one partition (replica.fetch.max.bytes)
    */
   public record Bounds(int minBytes, int maxBytes, int partitionMaxBytes) {
-    /** Kafka's defaults. */
+    /** Kafka's default limits for a follower's fetch. */
     public static final Bounds DEFAULTS = new Bounds(1, 10 << 20, 1 << 20);
   }
 
   /**
-   * Leaders of earlier releases keep one session per follower, so its fetchers would evict each
+   * The lowest feature level at which a follower opens several connections to one leader. Leaders
+   * of earlier releases keep one session per follower, so several fetchers would evict each
    * other's.
    */
   private static final int FIRST_RELEASE_WITH_SEVERAL_LINES = 2;
 
-  /** One fetcher copies several hundred megabytes a second. */
+  /**
+   * The most fetchers per leader that a node uses unless num.replica.fetchers asks for more. One
+   * fetcher copies several hundred megabytes a second.
+   */
   private static final int MAX_UNASKED_LINES = 4;
 
   private final World world;
@@ -47,10 +51,9 @@ public final class PeerFetch implements LeaderConnector {
   private final Map<Integer, Set<LeaderConnection>> openByLeader = new ConcurrentHashMap<>();
 
   /**
-   * Opens no connection yet.
-   *
-   * @param images returns the newest image, without waiting
-   * @param leastLines num.replica.fetchers as of an image
+   * Creates the connector, without opening a connection.
+   * @param images returns the newest metadata image without blocking
+   * @param leastLines gives the value of num.replica.fetchers in an image
    */
   public PeerFetch(
       World world,
@@ -76,7 +79,8 @@ public final class PeerFetch implements LeaderConnector {
   }
 
   /**
-   * Unless the setting asks for more, the fetchers of all leaders can use half of the processors.
+   * Returns the number of fetch connections to each leader: at least num.replica.fetchers, and up
+   * to four if the fetchers for all leaders then use no more than half of the processors.
    */
   @Override
   public int connectionsPerLeader() {

@@ -17,19 +17,21 @@ import java.util.Optional;
 public final class PeerLinks implements AutoCloseable {
   private final Peers peers;
 
-  /** For requests that clients cause. They must not wait behind a controller's responses. */
+  /**
+   * The connections for requests made on behalf of clients, which must not wait behind the
+   * controller's responses.
+   */
   private final Peers forClients;
 
-  /** For repairs, whose requests wait for another node's disk. */
+  /** The connections for repairs, whose requests wait for another node's disk. */
   private final Peers forRepairs;
 
   private final ReplicaLinks links;
   private final DirectoryReports reports;
 
   /**
-   * Opens no connection yet.
-   *
-   * @param live has the limits of fetches, and the throttles
+   * Creates the links to other nodes, without opening a connection.
+   * @param live the settings with the fetch limits and replication throttles
    */
   public PeerLinks(World world, NodeIdentity self, Controller controller, LiveSettings live) {
     NodeSettings settings = live.atStart();

@@ -42,7 +42,7 @@ final class PeerLogEnds implements LogEnds {
   private static final short VERSION = 11;
   private static final int TIMEOUT_MS = 5_000;
 
-  /** For responses that a page of metrics or a client waits for. */
+  /** The timeout of requests for which a metrics scrape or a client is waiting. */
   private static final int SHORT_TIMEOUT_MS = 1_000;
 
   private final NodeIdentity self;
@@ -50,11 +50,6 @@ final class PeerLogEnds implements LogEnds {
   private final Peers peers;
   private final Peers forClients;
 
-  /**
-   * Sends no request yet.
-   *
-   * @param forClients carries the requests that a page of metrics or a client waits for
-   */
   PeerLogEnds(NodeIdentity self, Supplier<ClusterImage> images, Peers peers, Peers forClients) {
     this.self = self;
     this.images = images;
@@ -120,7 +115,10 @@ final class PeerLogEnds implements LogEnds {
                 .collect(Collectors.toSet()));
   }
 
-  /** UNKNOWN_LEADER_EPOCH comes from a broker that has not even heard of the stated epoch. */
+  /**
+   * Returns whether a broker's error code shows that it has no leader epoch newer than the one
+   * sent. UNKNOWN_LEADER_EPOCH counts, because that broker's epoch is older.
+   */
   private static boolean hasNoNewerEpoch(Errors response) {
     return response == Errors.NONE || response == Errors.UNKNOWN_LEADER_EPOCH;
   }

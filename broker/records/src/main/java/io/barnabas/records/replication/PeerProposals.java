@@ -45,8 +45,8 @@ public final class PeerProposals implements IsrProposals {
   }
 
   /**
-   * Returns refusals if the proposals were not sent. Fails otherwise, because the outcome is
-   * unknown.
+   * Handles a failed AlterPartition request. Returns NOT_CONTROLLER for each proposal if the
+   * request was never sent, and otherwise fails, because the outcome is unknown.
    */
   private static CompletableFuture<List<IsrResponse>> notCarriedOut(
       Throwable failure, List<IsrProposal> proposals) {

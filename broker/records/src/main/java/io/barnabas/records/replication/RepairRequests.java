@@ -18,7 +18,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** The requests with which a broker reads from another one's files, to repair a log. */
 public final class RepairRequests {
-  /** In Base64, so many bytes still fit into a report. */
+  /**
+   * The size limit of one read for a repair, chosen so that the bytes fit into a report after
+   * Base64 encoding.
+   */
   private static final int MAX_READ_BYTES = 1 << 20;
 
   private RepairRequests() {}
@@ -27,10 +30,13 @@ public final class RepairRequests {
   public record ReadableBatchesQuery(Uuid topicId, String topic, int partition, OffsetRange offsets)
       implements Query<FoundBatches> {}
 
-  /** Has no batches if the replica can read none of the offsets. */
+  /**
+   * The response that locates a replica's first readable batches in an offset range. It is empty if
+   * none of those offsets is readable.
+   */
   public record FoundBatches(Optional<ReadableBatches> batches) {}
 
-  /** Asks for a part of the batches that were found. */
+  /** Asks another broker for a byte range of the readable batches that it has located. */
   public record SegmentBytesQuery(
       Uuid topicId,
       String topic,
@@ -40,10 +46,13 @@ public final class RepairRequests {
       int sizeBytes)
       implements Query<SegmentBytes> {}
 
-  /** Has fewer bytes than were asked for if the file ends first. */
+  /**
+   * The Base64-encoded segment bytes for a repair, which are fewer than requested if the file ends
+   * first.
+   */
   public record SegmentBytes(String base64) {}
 
-  /** The handlers of both requests, which only nodes may send. */
+  /** Returns the handlers of the two repair queries, which only nodes may send. */
   public static List<Operation> operations(Replicas replicas) {
     return List.of(
         Operation.async(

@@ -105,7 +105,7 @@ public final class ReplicationSettings {
           .nearest(given -> Math.min(given, 3_600))
           .doc(LOW, "The length of one window of the replication throttles.");
 
-  /** For the node's catalog. */
+  /** The declarations of the replication settings, for the node's catalog of settings. */
   public static final Declarations ALL = DECLARE.build();
 
   private ReplicationSettings() {}

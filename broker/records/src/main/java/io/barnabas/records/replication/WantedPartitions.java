@@ -31,7 +31,10 @@ final class WantedPartitions {
     return all.values();
   }
 
-  /** Null if this node does not fetch the partition from the leader. */
+  /**
+   * Returns the fetch position of a partition, or null if this node does not fetch it from this
+   * leader.
+   */
   @Nullable FetchPosition get(Uuid topicId, int partition) {
     return all.get(new Key(topicId, partition));
   }

@@ -29,7 +29,8 @@ final class AddPartitions {
       // The partitions of the last transaction no longer count.
       TransactionPartitions missing =
           isOpen ? asked.partitions().minus(transaction.partitions()) : asked.partitions();
-      // Only clients without own epochs are verified, so a successor may know a later transaction.
+      // Only clients that keep their epoch across transactions are verified. A newer coordinator
+      // may know a later transaction, so a record confirms this node's leadership.
       step.confirm(transaction);
       step.respond(held.waiter(), new PartitionsResult(Errors.NONE, missing));
     } else {
@@ -37,7 +38,8 @@ final class AddPartitions {
       if (!isOpen || !all.equals(transaction.partitions())) {
         step.store(transaction.open(all, asked.version(), step.nowMs()));
       } else if (asked.isOfClient()) {
-        // Only clients without own epochs add partitions themselves.
+        // Only clients that keep their epoch across transactions add partitions themselves, so a
+        // record confirms this node's leadership.
         step.confirm(transaction);
       }
       if (!isOpen) {

@@ -4,22 +4,26 @@ import io.barnabas.transactions.state.TransactionsState.Held;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Has commands wait while the transaction before them ends. That takes milliseconds as a rule, and
- * a client that is refused asks again only after a longer pause. If a partition cannot take its
- * marker, commands are refused at once after the first moment, because other clients' requests may
- * be behind them on the same connection.
+ * Defers commands for a transactional ID while its previous transaction's markers are written. That
+ * usually takes milliseconds, far less than a refused client's retry back-off. If the markers take
+ * longer, commands are refused at once, because other clients' requests may be queued behind them
+ * on the same connection.
  */
 final class DeferredCommands {
-  /** How long after the decision commands wait for its markers. */
+  /**
+   * How long after a commit or abort decision a client's command may wait for the markers to be
+   * written.
+   */
   static final long HOLD_MS = 100;
 
   /**
-   * The same for a broker's command. It is shorter, because a broker asks for many producers on one
-   * connection, and asks again by itself.
+   * How long after a commit or abort decision a broker's command may wait for the markers. It is
+   * shorter than for a client, because a broker sends requests for many producers on one connection
+   * and retries by itself.
    */
   static final long BROKER_HOLD_MS = 20;
 
-  /** The limit for each transactional id. An honest client has one or two waiting commands. */
+  /** The limit for deferred commands per transactional ID. A well-behaved client has one or two. */
   private static final int MAX_HELD = 16;
 
   private DeferredCommands() {}
@@ -36,7 +40,10 @@ final class DeferredCommands {
     }
   }
 
-  /** The markers took too long. */
+  /**
+   * Fails all deferred commands of a transactional ID with CONCURRENT_TRANSACTIONS, because the
+   * markers have taken too long.
+   */
   static void refuseAll(TransactionStep step, String id) {
     step.release(id).forEach(held -> refuse(step, held));
   }
