@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends transactions.
- *
+ * Commits and aborts transactions in the coordinator's state machine.
  * <p>A client of {@code transaction.version} 2 gets its next epoch with the response, so the epoch
- * tells a repeated request from one about the next transaction. It may also abort without knowing
- * whether it has begun one. Others keep their epoch, so for them the last result must do.
+ * distinguishes a retried request from one for the next transaction. Such a client may also abort
+ * without having begun a transaction. Older clients keep their epoch, so a retry is recognized only
+ * by matching the last transaction's result.
  */
 final class EndTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(EndTransaction.class);
@@ -65,12 +65,16 @@ final class EndTransaction {
     step.respond(held.waiter(), ProducerResult.of(ended.current()));
   }
 
-  /** Responds to a request once more, or one after a time-out. */
+  /**
+   * Handles an EndTxn request with the producer's previous epoch, which is either a retry or
+   * arrives after the coordinator has aborted the transaction for its timeout.
+   */
   private static void endAgain(
       TransactionStep step, End asked, Held held, Transaction transaction) {
     if (transaction.status() == TransactionStatus.EMPTY
         || (asked.commits() && transaction.status() == TransactionStatus.COMPLETE_ABORT)) {
-      // The commit came after a time-out. Kafka Streams goes on after this error only.
+      // The commit came after a timeout abort. PRODUCER_FENCED is the only error from which Kafka
+      // Streams recovers.
       refuse(step, asked, held, Errors.PRODUCER_FENCED);
     } else if (!hasEndedSo(transaction, asked.commits())) {
       refuse(step, asked, held, Errors.INVALID_TXN_STATE);
@@ -102,9 +106,9 @@ final class EndTransaction {
   }
 
   /**
-   * Aborts an open transaction without its client.
-   *
-   * @param mayGoOn the client that gets the next epoch if it asks. All others are fenced
+   * Aborts an open transaction on the coordinator's initiative, and raises the producer epoch.
+   * @param mayGoOn the producer ID and epoch that may still obtain the next epoch; all others are
+   * fenced
    */
   static void abort(TransactionStep step, Transaction transaction, Optional<Producer> mayGoOn) {
     store(step, transaction.endingWithNextEpoch(false, mayGoOn, Transaction.NO_ID, step.nowMs()));
@@ -125,9 +129,9 @@ final class EndTransaction {
   }
 
   /**
-   * Takes notice of markers.
-   *
-   * @return whether the transaction is over with them
+   * Records that some partitions of an ending transaction have their markers, and completes the
+   * transaction if all have.
+   * @return whether the transaction is now complete
    */
   static boolean marked(TransactionStep step, Marked marked) {
     PendingMarkers ending = marked.ending();

@@ -9,11 +9,10 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Gives clients their producer ids and epochs.
- *
- * <p>A client that brings the id and epoch that it has goes on with the next epoch. If it brings
- * those before them, the last response was lost, and it gets the same one again. Anything older is
- * fenced, and does not touch the open transaction.
+ * Assigns producer IDs and epochs for transactional IDs (InitProducerId).
+ * <p>A client that sends its current ID and epoch gets the next epoch. One that sends the previous
+ * pair has missed a response, and gets the same result again. Anything older is fenced, without
+ * affecting the open transaction.
  */
 final class InitProducer {
   private final TransactionLimits limits;

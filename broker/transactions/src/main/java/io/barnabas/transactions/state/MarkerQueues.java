@@ -28,10 +28,13 @@ import org.slf4j.LoggerFactory;
 public final class MarkerQueues {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerQueues.class);
 
-  /** The limit for one request, so that a broker can respond in time. */
+  /**
+   * The maximum number of markers in one WriteTxnMarkers request, so that the broker can respond in
+   * time.
+   */
   private static final int MAX_MARKERS = 1_000;
 
-  /** The way to other brokers and to this one. */
+  /** Sends WriteTxnMarkers requests to brokers, including this one. */
   @FunctionalInterface
   public interface Brokers {
     /**
@@ -43,7 +46,7 @@ public final class MarkerQueues {
         int broker, WriteTxnMarkersRequestData request);
   }
 
-  /** A marker, with its outcome in each partition. */
+  /** A queued transaction marker, with the future of its error code in each partition. */
   private record Waiting(
       WritableTxnMarker marker, CompletableFuture<Map<TopicPartition, Errors>> outcome) {
     void complete(@Nullable WritableTxnMarkerResult result) {
@@ -71,7 +74,7 @@ public final class MarkerQueues {
   private final Brokers brokers;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** By broker. Under the lock. */
+  /** The marker queues by broker ID. Guarded by lock. */
   private final Map<Integer, Queue> queues = new HashMap<>();
 
   public MarkerQueues(Brokers brokers) {
@@ -95,7 +98,10 @@ public final class MarkerQueues {
     return added.outcome();
   }
 
-  /** Waits no longer for brokers that lead nothing any more: other ones lead their partitions. */
+  /**
+   * Completes the queued and in-flight markers of fenced or removed brokers without a result, so
+   * that they are retried at the partitions' new leaders.
+   */
   public void accept(ClusterImage image) {
     List<Waiting> given = new ArrayList<>();
     lock.lock();
@@ -138,7 +144,10 @@ public final class MarkerQueues {
     }
   }
 
-  /** A defect fails only this try of these markers, and does not hold up later markers. */
+  /**
+   * Sends a batch of markers to a broker. An unexpected exception fails only this attempt, and does
+   * not block later markers.
+   */
   private CompletableFuture<WriteTxnMarkersResponseData> send(int broker, List<Waiting> batch) {
     WriteTxnMarkersRequestData request =
         new WriteTxnMarkersRequestData().setMarkers(batch.stream().map(Waiting::marker).toList());
@@ -150,7 +159,7 @@ public final class MarkerQueues {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Each request has a list of its own.
+  @SuppressWarnings("ReferenceEquality") // Each request has its own list, whose identity identifies it.
   private void responded(
       int broker, List<Waiting> batch, @Nullable WriteTxnMarkersResponseData response) {
     lock.lock();

@@ -34,10 +34,16 @@ public final class MarkerTasks
     implements RemoteTasks<TransactionsState, TransactionCommand, PendingMarkers> {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerTasks.class);
 
-  /** Many, as each may wait for another broker. */
+  /**
+   * The limit for transactions whose markers are written concurrently. It is high because each may
+   * be waiting for another broker.
+   */
   private static final int MAX_RUNNING = 1_000;
 
-  /** After this time without its marker a partition is worth a line in the log. */
+  /**
+   * A marker that is still missing this long after the decision is logged and reported as a
+   * failure.
+   */
   private static final long LONG_MS = TimeUnit.MINUTES.toMillis(1);
 
   private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -51,11 +57,10 @@ public final class MarkerTasks
   private final TaskStatus status;
 
   /**
-   * Has no tasks yet.
-   *
-   * @param images gives this node's newest image
-   * @param confirmedImages gives an image with all that the cluster has decided so far, or fails
-   *     within a bounded time
+   * Creates the tasks that write transaction markers.
+   * @param images gives this node's newest metadata image
+   * @param confirmedImages gives an image that the quorum has confirmed as current, or fails within
+   * a bounded time
    */
   public MarkerTasks(
       World world,
@@ -100,7 +105,8 @@ public final class MarkerTasks
         done.add(partition);
       }
     });
-    // Kafka's log may have an end without partitions. Nothing was written in that transaction.
+    // A log written by Kafka may have an ending transaction without partitions, which needs no
+    // markers.
     if (done.isEmpty() && !ending.partitions().isEmpty()) {
       remind(ending, responses);
       throw new NotLeaderOrFollowerException(
@@ -110,7 +116,10 @@ public final class MarkerTasks
     return new TransactionCommand.Marked(ending, TransactionPartitions.of(done));
   }
 
-  /** Describe on the cluster shows the tasks, but no transactional ids. */
+  /**
+   * Returns the name under which a transaction's marker task is reported. It uses the producer ID,
+   * because clients that may describe the cluster need not be allowed to see transactional IDs.
+   */
   private static String subject(PendingMarkers ending) {
     return "producer " + ending.producer().id();
   }
@@ -122,8 +131,8 @@ public final class MarkerTasks
   }
 
   /**
-   * The missing partitions that the quorum confirms as deleted. This node's image may lack a topic
-   * that was created anew, and has records of the transaction.
+   * Returns those of the locally unknown partitions that the quorum confirms as deleted. This
+   * node's metadata might merely lack a recreated topic that has records of the transaction.
    */
   private List<TopicPartition> deleted(List<TopicPartition> missing) {
     if (missing.isEmpty()) {
@@ -167,8 +176,9 @@ public final class MarkerTasks
   }
 
   /**
-   * A higher epoch in the partition means that the transaction has ended there: the producer's next
-   * one cannot begin before this one is over.
+   * Returns whether a partition's response means that its marker is done. INVALID_PRODUCER_EPOCH
+   * counts, because the producer cannot have used a higher epoch there before this transaction
+   * ended.
    */
   private static boolean needsNoMarker(Errors error) {
     return error == Errors.NONE || error == Errors.INVALID_PRODUCER_EPOCH;

@@ -3,10 +3,9 @@ package io.barnabas.transactions.state;
 import io.barnabas.coordinator.Producer;
 
 /**
- * A transaction that is decided, with the partitions that have no marker of that yet.
- *
- * @param version Kafka's {@code transaction.version} of the markers
- * @param decidedMs tells it from the end of another transaction with the same epoch
+ * A transaction whose commit or abort is decided, with the partitions that still lack its marker.
+ * @param version the {@code transaction.version} of the markers
+ * @param decidedMs the time of the decision, which distinguishes transactions with the same epoch
  */
 public record PendingMarkers(
     String id,

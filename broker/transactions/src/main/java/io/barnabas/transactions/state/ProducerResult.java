@@ -4,11 +4,11 @@ import io.barnabas.coordinator.Producer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The response to a producer's command.
- *
- * @param producer its id and epoch from now on, {@link #NO_PRODUCER} after an error
- * @param needsProducerId whether the command must be repeated with a new producer id. Nothing was
- *     decided then
+ * The result of InitProducerId or EndTxn in the coordinator.
+ * @param producer the producer ID and epoch to use from now on, or {@link #NO_PRODUCER} after an
+ * error
+ * @param needsProducerId whether nothing was changed because the command must be resubmitted with a
+ * new producer ID
  */
 public record ProducerResult(Errors error, Producer producer, boolean needsProducerId) {
   public static final Producer NO_PRODUCER = new Producer(-1, (short) -1);
@@ -20,7 +20,7 @@ public record ProducerResult(Errors error, Producer producer, boolean needsProdu
     return new ProducerResult(Errors.NONE, producer, false);
   }
 
-  /** Nothing was decided. */
+  /** Returns a failed result with the given error and no producer ID. */
   public static ProducerResult refusal(Errors error) {
     return new ProducerResult(error, NO_PRODUCER, false);
   }

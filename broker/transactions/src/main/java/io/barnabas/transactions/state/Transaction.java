@@ -4,29 +4,27 @@ import io.barnabas.coordinator.Producer;
 import java.util.Optional;
 
 /**
- * A transactional id with its producer and its newest transaction. Immutable.
- *
+ * A transactional ID with its producer and its latest transaction. Immutable.
  * <pre>
  * EMPTY, COMPLETE_*  -- partitions are added --> ONGOING
- * ONGOING            -- end, or time-out      --> PREPARE_COMMIT or PREPARE_ABORT
- * PREPARE_*          -- all markers written   --> COMPLETE_*
- * EMPTY, COMPLETE_*  -- producer initialised  --> EMPTY
+ * ONGOING            -- end, or timeout      --> PREPARE_COMMIT or PREPARE_ABORT
+ * PREPARE_*          -- all markers written  --> COMPLETE_*
+ * EMPTY, COMPLETE_*  -- producer initialized --> EMPTY
  * </pre>
- *
- * <p>From {@code transaction.version} 2 on, the end of a transaction raises the producer's epoch,
- * so that each transaction has its own (KIP-890). Epoch 32767 is for markers only: a producer whose
- * epochs are used up gets another id.
- *
- * @param producer the id and epoch of the open or last transaction, while it ends those of its
- *     markers
- * @param former the id and epoch that the client had before its present ones. A request with them
- *     repeats one whose response was lost. Empty if the client must not go on with them
- * @param nextProducerId the client's next producer id, with epoch 0; {@link #NO_ID} if that stays
- * @param timeoutMs after which the coordinator aborts an open transaction
- * @param partitions of the open transaction; while it ends, those without a marker
- * @param startedMs when it began; -1 if there was none
- * @param changedMs when this was written last
- * @param version Kafka's {@code transaction.version} of the markers
+ * <p>From {@code transaction.version} 2 on, ending a transaction raises the producer epoch, so that
+ * each transaction has its own (KIP-890). Epoch 32767 is reserved for markers: a producer whose
+ * epochs are exhausted gets a new producer ID.
+ * @param producer the producer ID and epoch of the open or last transaction, or of its markers
+ * while it is ending
+ * @param former the client's previous producer ID and epoch, which identify a retried request;
+ * empty if a client with them is fenced
+ * @param nextProducerId the client's next producer ID, with epoch 0, or {@link #NO_ID} if it keeps
+ * its ID
+ * @param timeoutMs the time after which the coordinator aborts an open transaction
+ * @param partitions the open transaction's partitions, or those without a marker while it is ending
+ * @param startedMs when the transaction began, or -1 if there was none
+ * @param changedMs when this state was last written
+ * @param version the {@code transaction.version} of the markers
  */
 public record Transaction(
     String id,
@@ -41,10 +39,16 @@ public record Transaction(
     short version) {
   static final long NO_ID = -1;
 
-  /** The version whose markers have an epoch above that of the records. */
+  /**
+   * The first {@code transaction.version} in which a marker's producer epoch is above that of the
+   * transaction's records.
+   */
   static final short WITH_OWN_EPOCH = 2;
 
-  /** The last epoch for clients. The next one is left for the markers that fence them. */
+  /**
+   * The highest producer epoch that a client may use. The next is reserved for the markers that
+   * fence it.
+   */
   static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 
   private static final long NEVER = -1;
@@ -64,22 +68,30 @@ public record Transaction(
         (short) 0);
   }
 
-  /** The id and epoch of the client's next request. */
+  /** Returns the producer ID and epoch that the client must use in its next request. */
   Producer current() {
     return nextProducerId == NO_ID ? producer : new Producer(nextProducerId, (short) 0);
   }
 
-  /** Whether the client needs another producer id if its epoch is to grow. */
+  /**
+   * Returns whether the producer epoch is exhausted, so that raising it requires a new producer ID.
+   */
   boolean isUsedUp() {
     return current().epoch() >= LAST_EPOCH;
   }
 
-  /** Whether a client may use the present epoch. */
+  /**
+   * Returns whether the current producer epoch is one that a client may use, and not the one
+   * reserved for markers.
+   */
   boolean isUsable() {
     return current().epoch() <= LAST_EPOCH;
   }
 
-  /** Open, with all these partitions. The client uses its present epoch, so it has the response. */
+  /**
+   * Returns the transaction as ongoing with the given partitions. The previous epoch is dropped,
+   * because the client has shown that it has the current one.
+   */
   Transaction open(TransactionPartitions all, short clientVersion, long nowMs) {
     boolean isOpen = status == TransactionStatus.ONGOING;
     return new Transaction(
@@ -96,18 +108,18 @@ public record Transaction(
   }
 
   /**
-   * The open transaction ends with markers of the same epoch, as for clients that know no other
-   * way.
+   * Returns the transaction in PREPARE_COMMIT or PREPARE_ABORT with an unchanged producer epoch, as
+   * for clients before {@code transaction.version} 2. Without partitions it is complete at once.
    */
   Transaction ending(boolean commits, long nowMs) {
     return ending(commits, producer, former, NO_ID, (short) 0, nowMs);
   }
 
   /**
-   * The transaction ends with the next epoch.
-   *
-   * @param former the id and epoch with which the client may still repeat its request
-   * @param nextId the client's next producer id, {@link #NO_ID} if that stays
+   * Returns the transaction in PREPARE_COMMIT or PREPARE_ABORT with the next producer epoch.
+   * Without partitions it is complete at once.
+   * @param former the producer ID and epoch with which the client may retry its request
+   * @param nextId the client's next producer ID, or {@link #NO_ID} if it keeps its ID
    */
   Transaction endingWithNextEpoch(
       boolean commits, Optional<Producer> former, long nextId, long nowMs) {
@@ -138,7 +150,7 @@ public record Transaction(
     return partitions.isEmpty() ? ending.complete(nowMs) : ending;
   }
 
-  /** The same, with markers missing in these partitions only. */
+  /** Returns the ending transaction with only the given partitions still lacking a marker. */
   Transaction withLeft(TransactionPartitions left) {
     return new Transaction(
         id,
@@ -153,7 +165,10 @@ public record Transaction(
         version);
   }
 
-  /** All markers are written. */
+  /**
+   * Returns the transaction in COMPLETE_COMMIT or COMPLETE_ABORT, after all its markers are
+   * written.
+   */
   Transaction complete(long nowMs) {
     return new Transaction(
         id,
@@ -188,7 +203,10 @@ public record Transaction(
         version);
   }
 
-  /** The work that is left on other nodes; empty if the transaction is not ending. */
+  /**
+   * Returns the markers that remain to be written, or empty unless the transaction is in
+   * PREPARE_COMMIT or PREPARE_ABORT.
+   */
   Optional<PendingMarkers> toEnd() {
     return status.isEnding()
         ? Optional.of(

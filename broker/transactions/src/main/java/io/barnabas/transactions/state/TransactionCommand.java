@@ -5,30 +5,29 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The commands about a transactional id. While its last transaction ends, a client's command waits
- * for that for a moment. After that it gets CONCURRENT_TRANSACTIONS.
+ * A command for the transaction coordinator about one transactional ID. While the previous
+ * transaction's markers are being written, a client's command waits briefly, and then gets
+ * CONCURRENT_TRANSACTIONS.
  */
 public sealed interface TransactionCommand {
   String id();
 
   /**
-   * Gives a producer an id and an epoch, and aborts the open transaction. Returns a {@link
-   * ProducerResult}.
-   *
-   * @param has the client's id and epoch if it goes on with them. Without them it fences all other
-   *     clients with this transactional id
-   * @param newProducerId an unused producer id; empty as long as none was needed
+   * The command for InitProducerId, which assigns a producer ID and epoch and aborts any open
+   * transaction. It yields a {@link ProducerResult}.
+   * @param has the producer ID and epoch that the client already has; if empty, all other clients
+   * with this transactional ID are fenced
+   * @param newProducerId an unused producer ID, or empty until the coordinator asks for one
    */
   record Initialise(String id, int timeoutMs, Optional<Producer> has, OptionalLong newProducerId)
       implements TransactionCommand {}
 
   /**
-   * Adds partitions to the transaction, which begins if none is open. Returns a {@link
-   * PartitionsResult}.
-   *
-   * @param onlyVerifies whether it only asks which partitions were not added
-   * @param isOfClient false if a broker asks. Its command waits less long for the end of the last
-   *     transaction
+   * The command that adds partitions to a transaction, beginning one if none is open. It yields a
+   * {@link PartitionsResult}.
+   * @param onlyVerifies whether it only checks which partitions are not in the transaction
+   * @param isOfClient false if a broker sent it, in which case it waits less long for the previous
+   * transaction's markers
    * @param version the client's {@code transaction.version}
    */
   record Add(
@@ -41,19 +40,18 @@ public sealed interface TransactionCommand {
       implements TransactionCommand {}
 
   /**
-   * Ends the transaction. Returns a {@link ProducerResult} once that is decided for good.
-   *
+   * The command that commits or aborts a transaction. It yields a {@link ProducerResult} once the
+   * decision is replicated.
    * @param version the client's {@code transaction.version}
-   * @param newProducerId an unused producer id; empty as long as none was needed
+   * @param newProducerId an unused producer ID, or empty until the coordinator asks for one
    */
   record End(
       String id, Producer producer, boolean commits, short version, OptionalLong newProducerId)
       implements TransactionCommand {}
 
   /**
-   * Says that partitions have their markers, or need none any more. Returns the ending.
-   *
-   * @param done some of its partitions
+   * The command that reports partitions whose transaction marker is written or no longer needed.
+   * @param done those partitions, which are a subset of the pending ones
    */
   record Marked(PendingMarkers ending, TransactionPartitions done) implements TransactionCommand {
     @Override

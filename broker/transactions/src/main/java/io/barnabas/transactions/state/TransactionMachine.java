@@ -12,13 +12,22 @@ import io.barnabas.world.heap.HeapShare;
 import java.util.Optional;
 import java.util.Set;
 
-/** The transactional ids of one partition of {@code __transaction_state}. Has no state itself. */
+/**
+ * The state machine for the transactional IDs in one partition of {@code __transaction_state}. It
+ * is stateless itself.
+ */
 public final class TransactionMachine
     implements StateMachine<TransactionsState, TransactionCommand, TransactionTimer> {
-  /** Few enough for a topic that takes small batches only. The others wait for the next turn. */
+  /**
+   * The most transactional IDs that are expired in one batch, few enough for a topic with a low
+   * batch size limit.
+   */
   private static final int MAX_EXPIRED = 200;
 
-  /** A transactional id with its entries in maps and its timer, without its name and partitions. */
+  /**
+   * The estimated heap use of a transactional ID's state, map entries and timer, excluding its name
+   * and partitions.
+   */
   private static final int ID_BYTES = 500;
 
   private final TransactionLimits limits;
@@ -45,7 +54,10 @@ public final class TransactionMachine
         : TransactionRecords.decode(id.get(), record.value().get()).map(state::with).orElse(state);
   }
 
-  /** This topic has no transactional records. */
+  /**
+   * Replays a transactional record like any other, because {@code __transaction_state} takes no
+   * part in transactions.
+   */
   @Override
   public TransactionsState replay(
       TransactionsState state, CoordinatorRecord record, Producer producer) {
@@ -58,7 +70,10 @@ public final class TransactionMachine
     return state;
   }
 
-  /** Transactions that end now need no timer: they are tasks. */
+  /**
+   * Starts the timeouts of ongoing transactions and the expiry timer after a load. Ending
+   * transactions need no timer, because the marker tasks resume them.
+   */
   @Override
   public CoordinatorDecision<TransactionsState, TransactionTimer> onLoaded(
       TransactionsState state, ClusterImage image, long nowMs) {
@@ -75,7 +90,7 @@ public final class TransactionMachine
     return step.decision();
   }
 
-  /** A deleted partition needs no marker, which the task notices when the transaction ends. */
+  /** Ignores deleted topics. The marker task skips their partitions when a transaction ends. */
   @Override
   public CoordinatorDecision<TransactionsState, TransactionTimer> onTopicsDeleted(
       TransactionsState state, Set<NamedTopic> topics, long nowMs) {
@@ -122,7 +137,10 @@ public final class TransactionMachine
     return step.decision();
   }
 
-  /** Forgets the transactional ids that were not used for long. */
+  /**
+   * Deletes the transactional IDs that have been unused for transactional.id.expiration.ms, and
+   * schedules the next check.
+   */
   private void expire(TransactionStep step) {
     int expired = 0;
     for (Transaction transaction : step.state().transactions().values()) {
@@ -149,7 +167,10 @@ public final class TransactionMachine
     return state.find(name).map(TransactionMachine::bytesOf).orElse(0L);
   }
 
-  /** A transaction may always end. */
+  /**
+   * Returns by how much a command has grown the state's heap use, so that it can be refused at the
+   * limit. Ending a transaction never counts, so it is never refused.
+   */
   @Override
   public HeapGrowth growth(
       TransactionCommand command, TransactionsState before, TransactionsState after) {
@@ -163,7 +184,10 @@ public final class TransactionMachine
         .orElse(HeapGrowth.NONE);
   }
 
-  /** The timer of an open transaction has its own copy of the id. */
+  /**
+   * Estimates the heap bytes of a transactional ID's state. The ID counts twice, because an open
+   * transaction's timer has its own copy.
+   */
   private static long bytesOf(Transaction transaction) {
     return ID_BYTES + 2 * HeapShare.bytesOf(transaction.id()) + transaction.partitions().bytes();
   }

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions of a transaction, as a value. Its order is fixed and its hash is kept. */
+/** An immutable, sorted set of a transaction's partitions, with a cached hash code. */
 public final class TransactionPartitions {
   public static final TransactionPartitions NONE = new TransactionPartitions(List.of());
 
@@ -31,7 +31,7 @@ public final class TransactionPartitions {
     hash = sorted.hashCode();
   }
 
-  /** These partitions, each once. */
+  /** Creates the set of the given partitions, without duplicates. */
   public static TransactionPartitions of(Collection<TopicPartition> partitions) {
     return NONE.plus(partitions);
   }
@@ -51,8 +51,8 @@ public final class TransactionPartitions {
     return sorted.isEmpty();
   }
 
-  /** An upper estimate of the heap that they take. */
-  @SuppressWarnings("ReferenceEquality") // Only partitions that came together share their name.
+  /** Returns an upper estimate of the heap bytes that this set of partitions uses. */
+  @SuppressWarnings("ReferenceEquality") // Counts each distinct string object once.
   long bytes() {
     long bytes = 0;
     String last = "";

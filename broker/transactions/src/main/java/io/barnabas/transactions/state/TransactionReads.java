@@ -13,18 +13,20 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 
 /** Read-only views of transactions, for clients. */
 public final class TransactionReads {
-  /** States that only Kafka has. A transactional id is in them for a moment there. */
+  /**
+   * The transaction states that only Kafka uses, briefly. They are valid in a filter, but never
+   * match.
+   */
   private static final Set<String> OTHER_STATES = Set.of("Dead", "PrepareEpochFence");
 
   private TransactionReads() {}
 
   /**
-   * Which transactions a request wants to hear of.
-   *
-   * @param statuses by name; empty for all
-   * @param producerIds empty for all
-   * @param minDurationMs that a transaction must have been open for; negative for all, also those
-   *     that are over
+   * The filter of a ListTransactions request.
+   * @param statuses the state names to include; empty for all
+   * @param producerIds the producer IDs to include; empty for all
+   * @param minDurationMs how long a transaction must have been open; negative to include all, even
+   * completed ones
    */
   public record Filter(
       Set<String> statuses, Set<Long> producerIds, long minDurationMs, Optional<Pattern> ids) {
@@ -49,7 +51,7 @@ public final class TransactionReads {
               .map(regex -> ClientRegex.compile("TransactionalIdPattern", regex)));
     }
 
-    /** The statuses that no transaction can have. */
+    /** Returns the state names in the filter that are not valid transaction states. */
     public List<String> unknownStatuses() {
       return statuses.stream()
           .filter(name -> TransactionStatus.named(name).isEmpty() && !OTHER_STATES.contains(name))
@@ -67,7 +69,7 @@ public final class TransactionReads {
     }
   }
 
-  /** The transactions of a partition that a filter takes. */
+  /** Builds the ListTransactions entries of the transactional IDs that match the filter. */
   public static List<ListTransactionsResponseData.TransactionState> list(
       TransactionsState state, Filter filter, long nowMs) {
     return state.transactions().values().stream()
@@ -80,7 +82,10 @@ public final class TransactionReads {
         .toList();
   }
 
-  /** A transaction with its partitions; while it ends, those without a marker. */
+  /**
+   * Builds the DescribeTransactions entry of a transactional ID, or returns empty if it is unknown.
+   * For an ending transaction it lists the partitions that still lack a marker.
+   */
   public static Optional<TransactionState> describe(TransactionsState state, String id) {
     return state.find(id).map(TransactionReads::describe);
   }

@@ -155,7 +155,10 @@ final class TransactionRecords {
       }
     }
 
-    /** Kafka notes a former id without its epoch. */
+    /**
+     * Returns the client's previous producer ID and epoch, or empty if no epoch was stored, as in
+     * Kafka's records.
+     */
     Optional<Producer> former() {
       return formerEpoch == NO_EPOCH
           ? Optional.empty()

@@ -3,7 +3,7 @@ package io.barnabas.transactions.state;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** How far the newest transaction of a transactional id is, with Kafka's numbers and names. */
+/** The state of a transactional ID's latest transaction, with Kafka's numbers and names. */
 public enum TransactionStatus {
   /** The producer has begun no transaction since it was initialised. */
   EMPTY(0, "Empty"),
@@ -26,7 +26,7 @@ public enum TransactionStatus {
     this.text = text;
   }
 
-  /** Kafka's name, which clients are told. */
+  /** Returns Kafka's name for this state, as sent to clients. */
   public String text() {
     return text;
   }

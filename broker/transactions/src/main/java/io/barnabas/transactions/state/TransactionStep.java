@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A decision while it is being made. For one thread; ends with {@link #decision}. */
+/**
+ * Collects the state changes, records, responses and timers of one decision of the transaction
+ * state machine. It is used by one thread, and finished with {@link #decision}.
+ */
 final class TransactionStep {
   private final long nowMs;
   private final List<CoordinatorRecord> records = new ArrayList<>();
@@ -33,30 +36,33 @@ final class TransactionStep {
     return new CoordinatorDecision<>(records, state, effects);
   }
 
-  /** Keeps a change that need not outlast the leadership. */
+  /**
+   * Updates a transaction in memory without writing a record, so the change is lost when the
+   * coordinator changes.
+   */
   void keep(Transaction transaction) {
     state = state.with(transaction);
   }
 
-  /** Keeps a change for good. */
+  /** Updates a transaction in the state and appends its record. */
   void store(Transaction transaction) {
     state = state.with(transaction);
     records.add(TransactionRecords.of(transaction));
   }
 
   /**
-   * Writes a state again, so that the response waits until the replicas have it. A deposed
-   * coordinator that is cut off then reports no success. That is needed where the epoch does not
-   * tell a repeated request from one about a later transaction, which only the successor knows.
+   * Appends a transaction's unchanged record, so that the response waits for replication and a
+   * deposed coordinator cannot report success. That is needed where the epoch cannot distinguish a
+   * retry from a request about a later transaction, which only the new coordinator has.
    */
   void confirm(Transaction unchanged) {
     records.add(TransactionRecords.of(unchanged));
   }
 
   /**
-   * Has a refusal wait for the replicas, like {@link #confirm}. The successor of a deposed
-   * coordinator may know the client's epoch or transaction, and the refusal would stop a healthy
-   * client. An older epoch needs no wait: every successor refuses it too.
+   * Appends an unchanged record so that an error response waits for replication. Otherwise a
+   * deposed coordinator could refuse a healthy client whose epoch only the new coordinator has. An
+   * older epoch needs no record, because every coordinator refuses it.
    */
   void confirmRefusal(String id, Producer refused) {
     Optional<Transaction> known = state.find(id);
@@ -68,7 +74,7 @@ final class TransactionStep {
     }
   }
 
-  /** Forgets a transactional id for good. */
+  /** Deletes a transactional ID from the state and appends its tombstone. */
   void forget(String id) {
     state = state.without(id);
     records.add(TransactionRecords.gone(id));
@@ -78,7 +84,10 @@ final class TransactionStep {
     state = state.holding(command.command().id(), command);
   }
 
-  /** Takes out the commands that wait for a transaction. */
+  /**
+   * Removes and returns the commands that were deferred until a transactional ID's markers are
+   * written.
+   */
   List<Held> release(String id) {
     List<Held> waiting = state.heldFor(id);
     if (!waiting.isEmpty()) {
@@ -92,7 +101,7 @@ final class TransactionStep {
     effects.add(new Effect.Response<>(waiter, response));
   }
 
-  /** Sets a timer, in place of the same one. */
+  /** Starts a timer, or restarts it if it is already running. */
   void timer(TransactionTimer timer, long delayMs) {
     effects.add(new Effect.SetTimer<>(timer, delayMs));
   }

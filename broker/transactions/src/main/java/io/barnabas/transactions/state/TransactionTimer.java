@@ -4,9 +4,11 @@ package io.barnabas.transactions.state;
 public sealed interface TransactionTimer {
   record Timeout(String id) implements TransactionTimer {}
 
-  /** How long commands wait for the end of the transaction before them. */
+  /**
+   * The timeout of the commands that are deferred until a transactional ID's markers are written.
+   */
   record Hold(String id) implements TransactionTimer {}
 
-  /** When to look for unused transactional ids. */
+  /** The timer for the periodic deletion of unused transactional IDs. */
   record Expiry() implements TransactionTimer {}
 }

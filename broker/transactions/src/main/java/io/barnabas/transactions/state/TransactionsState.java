@@ -11,12 +11,12 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * All transactional ids of a partition. Immutable, and cheap to change.
- *
- * @param transactions by transactional id
- * @param endings of the transactions that are ending
- * @param held the commands that wait for the end of a transaction, by transactional id; not in the
- *     records
+ * The state of all transactional IDs in one partition of {@code __transaction_state}. Immutable,
+ * with cheap updates.
+ * @param transactions the transactions by transactional ID
+ * @param endings the markers that remain to be written for ending transactions
+ * @param held the commands deferred until a transaction's markers are written, by transactional ID;
+ * kept only in memory
  */
 public record TransactionsState(
     PMap<String, Transaction> transactions,
@@ -26,9 +26,9 @@ public record TransactionsState(
       new TransactionsState(HashTreePMap.empty(), HashTreePSet.empty(), HashTreePMap.empty());
 
   /**
-   * A command that waits.
-   *
-   * @param waiter its number
+   * A command whose response is pending, such as one deferred until a transaction's markers are
+   * written.
+   * @param waiter the number that identifies the request to respond to
    */
   record Held(TransactionCommand command, long waiter) {}
 
@@ -52,7 +52,7 @@ public record TransactionsState(
     return new TransactionsState(transactions.minus(id), endingsWithout(id), held);
   }
 
-  /** The commands that wait for a transaction, the first one first. */
+  /** Returns the commands deferred for a transactional ID, oldest first. */
   List<Held> heldFor(String id) {
     return Objects.requireNonNullElse(held.get(id), TreePVector.empty());
   }
