@@ -31,7 +31,7 @@ class GroupHandlersTest {
 
   /** Sarama's members give up all that they read for an error. */
   @Test
-  void aHeartbeatIsWellWhileTheGroupsAreLoaded() {
+  void aHeartbeatSucceedsWhileTheCoordinatorLoads() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end = world.run(() -> DataNode.with(world, node -> beat(world, node)));
     assertThat(end).isEqualTo(RunEnd.FINISHED);

@@ -99,7 +99,7 @@ class OffsetHandlersTest {
   }
 
   @Test
-  void nobodyIsBelievedToBeABroker() {
+  void aBrokersReplicaIdIsRefused() {
     run(node -> {
       node.topic("t", 1, Map.of());
       for (int consumer : new int[] {-1, -2}) {

@@ -207,7 +207,7 @@ class TransactionHandlersTest {
   }
 
   @Test
-  void whoWantsCommittedRecordsReadsUpToTheFirstOpenTransaction() {
+  void readCommittedStopsAtTheFirstOpenTransaction() {
     run(node -> {
       Uuid id = node.topic(TOPIC, 1, Map.of());
       node.append(id, 0, "a");
@@ -285,7 +285,7 @@ class TransactionHandlersTest {
   }
 
   @Test
-  void aMarkerWakesWhoWaitsForCommittedRecordsAndSaysWhatToLeaveOut() {
+  void aMarkerWakesReadCommittedFetchesAndListsAbortedTransactions() {
     run(node -> {
       Uuid id = node.topic(TOPIC, 1, Map.of());
       write(node, 5, 0, 0, "a");

@@ -152,7 +152,7 @@ class ClassicGroupTest {
   }
 
   @Test
-  void membersThatSayMoreThanAGroupCanKeepAreRefused() {
+  void membersWithTooMuchMetadataAreRefused() {
     var _ = join("range");
     GroupCommand.Join second = commands.join("", "second", "range");
     second.request().protocols().find("range").setMetadata(new byte[16 << 20]);
@@ -164,7 +164,7 @@ class ClassicGroupTest {
   }
 
   @Test
-  void whoeverDoesNotJoinAgainIsOut() {
+  void aMemberThatDoesNotRejoinIsRemoved() {
     String[] two = twoMembers();
     long third = join("range");
     long first = rejoin(two[0], null);
@@ -179,7 +179,7 @@ class ClassicGroupTest {
   }
 
   @Test
-  void whoeverIsSilentIsOut() {
+  void aMemberWithoutHeartbeatsIsRemoved() {
     String[] two = twoMembers();
     driver.advance(SESSION_MS - 1);
     assertThat(heartbeat(two[0], 1)).isEqualTo(Errors.NONE);
@@ -242,7 +242,7 @@ class ClassicGroupTest {
   }
 
   @Test
-  void whatDoesNotFitIsRefused() {
+  void invalidJoinsAreRefused() {
     twoMembers();
     assertThat(errorOfJoin(driver.ask(commands.join("", null, "other"))))
         .isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL);
@@ -290,7 +290,7 @@ class ClassicGroupTest {
 
   /** Ten, here. */
   @Test
-  void metadataIsAsLongAsItHasCharacters() {
+  void offsetMetadataIsLimitedInCharactersNotBytes() {
     long waiter = driver.ask(Commands.commit("", -1, T0, 9, "é".repeat(10)));
     assertThat(
             driver

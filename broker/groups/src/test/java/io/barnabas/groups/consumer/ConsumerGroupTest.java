@@ -121,7 +121,7 @@ class ConsumerGroupTest {
 
   /** It does not say what it has until it has come to something. */
   @Test
-  void whatAMemberIsStillComingToGoesToNobodyElse() {
+  void partitionsThatAMemberIsStillTakingOverAreNotReassigned() {
     SimulatedConsumer first = consumer("1");
     assertThat(first.heartbeat(image, false)).isEqualTo(Errors.NONE);
     first.beginReconciling();
@@ -197,7 +197,7 @@ class ConsumerGroupTest {
 
   /** With many names it takes long, and others would have to wait. */
   @Test
-  void whatARegularExpressionMatchesIsTakenAsItWasFoundOut() {
+  void precomputedRegexMatchesAreUsed() {
     ConsumerGroupHeartbeatRequestData request = first("1", 0).setSubscribedTopicRegex("b.*");
     request.setSubscribedTopicNames(List.of());
     List<String> assignors = MachineDriver.CONSUMERS.assignors();
@@ -279,7 +279,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void whoIsSilentForTooLongIsGone() {
+  void aMemberIsRemovedAfterItsSessionTimeout() {
     SimulatedConsumer first = consumer("1");
     SimulatedConsumer second = consumer("2");
     turn(first, second, first, second, first, second);
@@ -293,7 +293,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void whoDoesNotGiveUpWhatItHasToIsOut() {
+  void aMemberThatDoesNotRevokeInTimeIsRemoved() {
     SimulatedConsumer first = consumer("1");
     turn(first);
     SimulatedConsumer second = consumer("2");
@@ -375,7 +375,7 @@ class ConsumerGroupTest {
    * cluster's groups). Apache Kafka takes such a commit.
    */
   @Test
-  void whatIsAnothersByNowIsNotCommittedInTheSameEpoch() {
+  void aReassignedPartitionCannotBeCommittedEvenInTheSameEpoch() {
     image = Topics.with(Topics.NONE, "a", 6);
     SimulatedConsumer first = consumer("1");
     turn(first);
@@ -403,7 +403,7 @@ class ConsumerGroupTest {
    * until it was taken out (seed 41789 of the simulated cluster's groups).
    */
   @Test
-  void whoMissedThatItWasGivenWhatItHasToGiveUpStaysAMember() {
+  void aMemberThatMissedTheAssignmentOfRevokedPartitionsStays() {
     SimulatedConsumer first = consumer("1");
     SimulatedConsumer second = consumer("2");
     turn(first, second, first, second, first, second);
@@ -423,7 +423,7 @@ class ConsumerGroupTest {
 
   /** Such a heartbeat does not show that a response was heard, but it had what it has no more. */
   @Test
-  void whoAlwaysSaysAllAboutItselfCanGiveSomethingUp() {
+  void aMemberThatSendsOnlyFullHeartbeatsCanRevoke() {
     SimulatedConsumer first = consumer("1");
     turn(first);
     SimulatedConsumer second = consumer("2");
@@ -516,7 +516,7 @@ class ConsumerGroupTest {
     "m, 0, uniform, (, INVALID_REGULAR_EXPRESSION",
     "m, 3, uniform, a, GROUP_ID_NOT_FOUND",
   })
-  void whatIsWrongInItself(String id, int epoch, String assignor, String regex, Errors error) {
+  void invalidHeartbeatsAreRefused(String id, int epoch, String assignor, String regex, Errors error) {
     SimulatedConsumer asks = consumer("any");
     assertThat(
             asks.ask(

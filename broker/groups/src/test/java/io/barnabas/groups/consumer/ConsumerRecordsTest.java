@@ -92,7 +92,7 @@ class ConsumerRecordsTest {
   }
 
   @Test
-  void whatMembersSay() {
+  void memberMetadataRecordsMatchKafkas() {
     ConsumerGroupMemberMetadataKey key =
         new ConsumerGroupMemberMetadataKey().setGroupId("g").setMemberId("m");
     check(ConsumerRecords.FORMAT.member("g", member(Optional.empty())), key, kafkas());
@@ -113,7 +113,7 @@ class ConsumerRecordsTest {
   }
 
   @Test
-  void whereMembersAre() {
+  void assignmentRecordsMatchKafkas() {
     check(
         ConsumerRecords.FORMAT.current("g", member(Optional.empty())),
         new ConsumerGroupCurrentMemberAssignmentKey().setGroupId("g").setMemberId("m"),

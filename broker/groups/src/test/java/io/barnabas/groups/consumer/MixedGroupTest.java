@@ -224,7 +224,7 @@ class MixedGroupTest {
   }
 
   @Test
-  void aGroupStaysAsItIsIfThatIsSaid() {
+  void aGroupKeepsItsProtocolIfMigrationIsDisabled() {
     MachineDriver strict =
         new MachineDriver(
             new GroupLimits(6_000, 60_000, 0, 100, 10, 1_000_000, 100_000),
@@ -244,7 +244,7 @@ class MixedGroupTest {
   }
 
   @Test
-  void whoIsSilentInTheClassicProtocolIsGoneToo() {
+  void aClassicMemberIsRemovedAfterItsSessionTimeout() {
     alone();
     SimulatedConsumer newer = new SimulatedConsumer(driver, "n", null).reading("a");
     turn(newer);

@@ -56,7 +56,7 @@ class RegexSearchTest {
   }
 
   @Test
-  void allMembersWithTheSameOneShareWhatIsFound() {
+  void membersWithTheSameRegexShareOneSearch() {
     List<CompletableFuture<Optional<RegexMatches>>> found =
         inWorld(() -> {
           List<CompletableFuture<Optional<RegexMatches>>> all = new ArrayList<>();
@@ -97,7 +97,7 @@ class RegexSearchTest {
   }
 
   @Test
-  void noMoreThanSoManyWait() {
+  void theNumberOfWaitingSearchesIsLimited() {
     List<CompletableFuture<Optional<RegexMatches>>> found =
         inWorld(() -> {
           List<CompletableFuture<Optional<RegexMatches>>> all = new ArrayList<>();

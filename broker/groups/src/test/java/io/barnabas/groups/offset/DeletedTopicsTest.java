@@ -169,7 +169,7 @@ class DeletedTopicsTest {
 
   /** A topic may take small batches only, and what it refuses would be tried again for ever. */
   @Test
-  void littleIsForgottenAtATime() {
+  void offsetsAreDeletedInSmallBatches() {
     for (int i = 0; i < 10; i++) {
       assertThat(commit("g-" + i, OLD, PARTITIONS, 1_000)).isEqualTo(Errors.NONE);
     }

@@ -86,7 +86,7 @@ class SessionFetchTest {
   }
 
   @Test
-  void onlyWhatSomethingHappenedToIsRead() {
+  void onlyChangedPartitionsAreRead() {
     run((node, topic, session, fetch) -> {
       node.append(topic, 7, "a");
       node.append(topic, 3, "b");
@@ -105,7 +105,7 @@ class SessionFetchTest {
   }
 
   @Test
-  void whoWaitsIsWokenByWhatHappensAndByNothingElse() {
+  void aWaitingFetchIsWokenOnlyByChanges() {
     run((node, topic, session, fetch) -> {
       List<String> woken = new ArrayList<>();
       fetch.listen(() -> woken.add("woken"));
@@ -147,7 +147,7 @@ class SessionFetchTest {
   }
 
   @Test
-  void aTopicThatIsMadeAnewIsListenedTo() {
+  void aRecreatedTopicIsListenedTo() {
     run((node, topic, session, fetch) -> {
       node.apply(List.of(new MetadataRecord.TopicDeleted(topic)));
       assertThat(read(session, fetch)).hasSize(PARTITIONS);

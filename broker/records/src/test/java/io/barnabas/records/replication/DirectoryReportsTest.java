@@ -178,7 +178,7 @@ class DirectoryReportsTest {
   }
 
   @Test
-  void itWaitsUntilTheClusterKnowsOfThisStart() {
+  void reportsWaitForTheBrokersRegistration() {
     withReports(
         newWorld(),
         (machine, controller, reports, _) -> {
@@ -214,7 +214,7 @@ class DirectoryReportsTest {
   }
 
   @Test
-  void whatIsRefusedKeepsNothingElseFromBeingHeardUntilItHasChanged() {
+  void aRefusedReportBlocksNoOthersAndIsRepeatedAfterAChange() {
     withReports(
         newWorld(),
         (machine, controller, reports, _) -> {
@@ -252,7 +252,7 @@ class DirectoryReportsTest {
   }
 
   @Test
-  void itIsHeardSoonAfterAnOutageOfTheController() {
+  void reportsArriveSoonAfterAnOutageOfTheController() {
     SimulatedWorld world = newWorld();
     withReports(
         world,
