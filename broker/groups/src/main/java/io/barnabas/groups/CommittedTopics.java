@@ -8,6 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Looks up the topics that an offset commit or offset fetch request refers to.
+ *
  * @param byId true if the request's version identifies topics by ID, false if by name
  */
 record CommittedTopics(ClusterImage image, boolean byId) {
@@ -15,7 +16,7 @@ record CommittedTopics(ClusterImage image, boolean byId) {
     return byId ? image.topicById(id) : image.topicByName(name);
   }
 
-  Errors unknown() {
+  Errors unknownTopicError() {
     return byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
   }
 }

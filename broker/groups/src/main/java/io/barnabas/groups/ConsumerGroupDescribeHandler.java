@@ -45,8 +45,8 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
     for (String group : new LinkedHashSet<>(request.groupIds())) {
       DescribedGroup described =
           AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group)
-              ? withVisibleTopics(describe(group), call.access())
-              : refused(group, Errors.GROUP_AUTHORIZATION_FAILED);
+              ? refuseIfTopicsHidden(describe(group), call.access())
+              : errorEntry(group, Errors.GROUP_AUTHORIZATION_FAILED);
       if (request.includeAuthorizedOperations() && described.errorCode() == Errors.NONE.code()) {
         described.setAuthorizedOperations(AuthorizedOperations.onGroup(call.access(), group));
       }
@@ -59,7 +59,7 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
    * Returns the group's description, or TOPIC_AUTHORIZATION_FAILED if any member is assigned a
    * topic that the client may not describe.
    */
-  private static DescribedGroup withVisibleTopics(DescribedGroup group, Access access) {
+  private static DescribedGroup refuseIfTopicsHidden(DescribedGroup group, Access access) {
     boolean isVisible =
         group.members().stream()
             .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
@@ -69,19 +69,19 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
             .allMatch(topic -> AccessChecks.showsTopic(access, topic));
     return isVisible
         ? group
-        : refused(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED)
+        : errorEntry(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED)
             .setErrorMessage(
                 "The group has described topic(s) that the client is not authorized to describe.");
   }
 
   private DescribedGroup describe(String group) {
     if (group.isEmpty()) {
-      return refused(group, Errors.INVALID_GROUP_ID);
+      return errorEntry(group, Errors.INVALID_GROUP_ID);
     }
     try {
       return groups.read(group, state -> describe(state, group));
     } catch (ApiException e) {
-      return refused(group, Errors.forException(e));
+      return errorEntry(group, Errors.forException(e));
     }
   }
 
@@ -89,7 +89,7 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
     return ConsumerReads.describe(
             state, group, images.get(), ConsumerGroupSettings.limits(settings.values()))
         .orElseGet(() ->
-            refused(group, Errors.GROUP_ID_NOT_FOUND)
+            errorEntry(group, Errors.GROUP_ID_NOT_FOUND)
                 .setErrorMessage(
                     (GroupReads.exists(state, group)
                             ? "Group %s is not a consumer group."
@@ -97,7 +97,7 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
                         .formatted(group)));
   }
 
-  private static DescribedGroup refused(String group, Errors error) {
+  private static DescribedGroup errorEntry(String group, Errors error) {
     return new DescribedGroup().setGroupId(group).setErrorCode(error.code());
   }
 }

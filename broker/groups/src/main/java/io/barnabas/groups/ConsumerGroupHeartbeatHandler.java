@@ -69,7 +69,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
       call.respond(refusal(Errors.UNSUPPORTED_VERSION));
       return;
     }
-    Errors forbidden = forbidden(request, call.access());
+    Errors forbidden = authorizationError(request, call.access());
     if (forbidden != Errors.NONE) {
       call.respond(refusal(forbidden));
       return;
@@ -80,9 +80,9 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
     GroupCommand.Client client = Groups.client(call);
     String uniquePart = NewIds.generate(world.randomness()).toString();
     CompletableFuture<Submitted> submitted =
-        inTurn(
+        submitInMemberOrder(
             new Member(request.groupId(), request.memberId()),
-            matches(request, call.version(), image, isVisible),
+            findRegexMatches(request, call.version(), image, isVisible),
             matches ->
                 new Submitted(
                     groups
@@ -105,7 +105,8 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
         ConsumerGroupHeartbeatHandler::refusal);
   }
 
-  private static Errors forbidden(ConsumerGroupHeartbeatRequestData request, Access access) {
+  private static Errors authorizationError(
+      ConsumerGroupHeartbeatRequestData request, Access access) {
     if (!access.allows(AclOperation.READ, ResourceType.GROUP, request.groupId())) {
       return Errors.GROUP_AUTHORIZATION_FAILED;
     }
@@ -122,7 +123,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
    * Otherwise a leave could overtake a join that waits for its regular expression to be matched,
    * and the group would keep a member that has left.
    */
-  private CompletableFuture<Submitted> inTurn(
+  private CompletableFuture<Submitted> submitInMemberOrder(
       Member member,
       CompletableFuture<Optional<RegexMatches>> matches,
       Function<Optional<RegexMatches>, Submitted> submission) {
@@ -139,7 +140,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
     return submitted;
   }
 
-  private CompletableFuture<Optional<RegexMatches>> matches(
+  private CompletableFuture<Optional<RegexMatches>> findRegexMatches(
       ConsumerGroupHeartbeatRequestData request,
       int version,
       ClusterImage image,

@@ -28,6 +28,7 @@ import org.apache.kafka.common.internals.Topic;
  * Checks that this node is still the coordinator of groups before it returns stable offsets. A
  * partitioned node is not notified that it was replaced, and its stale offsets would make an
  * application reprocess records that a transaction has committed. Thread-safe.
+ *
  * <p>Either of two responses proves that no newer coordinator had accepted a commit when the check
  * began: the quorum confirms that the leader epoch is the newest, or all other replicas confirm
  * that they have no newer epoch (the next leader would be one of them). So the check works without
@@ -44,13 +45,13 @@ final class CoordinatorCheck {
    * Limits the outstanding metadata read barriers. While this node's metadata does not advance, a
    * barrier stays pending after its check has timed out.
    */
-  private static final int MOST_BARRIERS = 1_000;
+  private static final int MAX_PENDING_BARRIERS = 1_000;
 
   private final World world;
   private final Controller controller;
   private final Replicas replicas;
   private final int nodeId;
-  private final Semaphore barriers = new Semaphore(MOST_BARRIERS);
+  private final Semaphore barriers = new Semaphore(MAX_PENDING_BARRIERS);
 
   CoordinatorCheck(World world, Controller controller, Replicas replicas, int nodeId) {
     this.world = world;
@@ -63,9 +64,10 @@ final class CoordinatorCheck {
    * Confirms that this node still coordinates the groups, and returns a predicate that is true for
    * each group ID whose offsets may be read. Blocks for at most a second. The check is skipped in a
    * cluster that has never used transactions, where a stale offset breaks no guarantee.
+   *
    * @param image the coordinator's metadata image, read after the request arrived
    */
-  Predicate<String> confirm(Call call, ClusterImage image, Collection<String> groups) {
+  Predicate<String> confirmLeadership(Call call, ClusterImage image, Collection<String> groups) {
     Optional<TopicImage> offsets = image.topicByName(Topic.GROUP_METADATA_TOPIC_NAME);
     if (offsets.isEmpty() || TransactionTopic.find(image).isEmpty()) {
       return _ -> true;
@@ -82,7 +84,7 @@ final class CoordinatorCheck {
     boolean hasOthers = led.values().stream().anyMatch(each -> each.replicas().size() > 1);
     long beganNanos = world.clock().nanoTime();
     Set<TopicIdPartition> confirmed =
-        hasOthers ? byQuorum(led).orElseGet(() -> byReplicas(led)) : led.keySet();
+        hasOthers ? confirmByQuorum(led).orElseGet(() -> confirmByReplicas(led)) : led.keySet();
     call.recordRemoteWait(world.clock().nanoTime() - beganNanos);
     return group -> confirmed.contains(partitionOf(group, topic));
   }
@@ -96,7 +98,8 @@ final class CoordinatorCheck {
    * Asks the quorum for the newest metadata, and returns those of the given partitions whose leader
    * epoch has not changed. The result is empty if the quorum does not respond in time.
    */
-  private Optional<Set<TopicIdPartition>> byQuorum(Map<TopicIdPartition, PartitionImage> led) {
+  private Optional<Set<TopicIdPartition>> confirmByQuorum(
+      Map<TopicIdPartition, PartitionImage> led) {
     if (!barriers.tryAcquire()) {
       return Optional.empty();
     }
@@ -105,10 +108,12 @@ final class CoordinatorCheck {
             .readBarrier()
             .whenComplete((_, _) -> barriers.release())
             .thenApply(_ -> controller.image());
-    return inTime(barrier).join().map(newest -> unchanged(led, newest));
+    return emptyOnFailureOrTimeout(barrier)
+        .join()
+        .map(newest -> partitionsWithSameLeaderEpoch(led, newest));
   }
 
-  private static Set<TopicIdPartition> unchanged(
+  private static Set<TopicIdPartition> partitionsWithSameLeaderEpoch(
       Map<TopicIdPartition, PartitionImage> led, ClusterImage newest) {
     Set<TopicIdPartition> same = new HashSet<>();
     led.forEach((id, known) ->
@@ -123,7 +128,7 @@ final class CoordinatorCheck {
    * Asks the other replicas of the given partitions, and returns the partitions for which all of
    * them confirm that they have no newer leader epoch.
    */
-  private Set<TopicIdPartition> byReplicas(Map<TopicIdPartition, PartitionImage> led) {
+  private Set<TopicIdPartition> confirmByReplicas(Map<TopicIdPartition, PartitionImage> led) {
     Map<Integer, Map<TopicIdPartition, Integer>> epochsByBroker = new TreeMap<>();
     led.forEach((id, partition) -> {
       for (int broker : partition.replicas()) {
@@ -135,7 +140,7 @@ final class CoordinatorCheck {
     epochsByBroker.remove(nodeId);
     List<CompletableFuture<Set<TopicIdPartition>>> doubts =
         epochsByBroker.entrySet().stream()
-            .map(each -> doubtsOf(each.getKey(), each.getValue()))
+            .map(each -> partitionsUnconfirmedBy(each.getKey(), each.getValue()))
             .toList();
     Set<TopicIdPartition> confirmed = new HashSet<>(led.keySet());
     doubts.forEach(each -> confirmed.removeAll(each.join()));
@@ -146,9 +151,9 @@ final class CoordinatorCheck {
    * Asks a broker whether the given leader epochs are the newest, and returns the partitions that
    * it does not confirm, or all of them if it does not respond in time.
    */
-  private CompletableFuture<Set<TopicIdPartition>> doubtsOf(
+  private CompletableFuture<Set<TopicIdPartition>> partitionsUnconfirmedBy(
       int broker, Map<TopicIdPartition, Integer> epochs) {
-    return inTime(replicas.partitionsWithoutNewerEpoch(broker, epochs))
+    return emptyOnFailureOrTimeout(replicas.partitionsWithoutNewerEpoch(broker, epochs))
         .thenApply(confirmed -> {
           Set<TopicIdPartition> doubted = new HashSet<>(epochs.keySet());
           confirmed.ifPresent(doubted::removeAll);
@@ -160,7 +165,8 @@ final class CoordinatorCheck {
    * Returns a future of the response that yields an empty result if the request fails or times out.
    * The failure is not logged, because the client retries.
    */
-  private <A> CompletableFuture<Optional<A>> inTime(CompletableFuture<A> response) {
+  private <A> CompletableFuture<Optional<A>> emptyOnFailureOrTimeout(
+      CompletableFuture<A> response) {
     return Futures.within(world, WAIT_MS, response)
         .thenApply(Optional::of)
         .exceptionally(_ -> Optional.empty());

@@ -42,7 +42,7 @@ final class DeleteGroupsHandler extends Handler<DeleteGroupsRequestData> {
     }
     CompletableFuture<Void> all =
         CompletableFuture.allOf(deletions.values().toArray(CompletableFuture[]::new));
-    Futures.respond(call, all, _ -> respond(deletions), error -> respond(deletions));
+    Futures.respond(call, all, _ -> buildResponse(deletions), error -> buildResponse(deletions));
   }
 
   private CompletableFuture<Errors> delete(String group) {
@@ -54,7 +54,7 @@ final class DeleteGroupsHandler extends Handler<DeleteGroupsRequestData> {
             .exceptionally(FutureFailures::error);
   }
 
-  private static DeleteGroupsResponseData respond(
+  private static DeleteGroupsResponseData buildResponse(
       Map<String, CompletableFuture<Errors>> deletions) {
     DeleteGroupsResponseData response = new DeleteGroupsResponseData();
     deletions.forEach((group, outcome) ->

@@ -43,7 +43,7 @@ final class DescribeGroupsHandler extends Handler<DescribeGroupsRequestData> {
       DescribedGroup described =
           AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group)
               ? describe(group, call.version())
-              : refused(group, Errors.GROUP_AUTHORIZATION_FAILED);
+              : errorEntry(group, Errors.GROUP_AUTHORIZATION_FAILED);
       if (request.includeAuthorizedOperations() && described.errorCode() == Errors.NONE.code()) {
         described.setAuthorizedOperations(AuthorizedOperations.onGroup(call.access(), group));
       }
@@ -54,7 +54,7 @@ final class DescribeGroupsHandler extends Handler<DescribeGroupsRequestData> {
 
   private DescribedGroup describe(String group, short version) {
     if (group.isEmpty()) {
-      return refused(group, Errors.INVALID_GROUP_ID);
+      return errorEntry(group, Errors.INVALID_GROUP_ID);
     }
     try {
       return groups.read(
@@ -62,25 +62,25 @@ final class DescribeGroupsHandler extends Handler<DescribeGroupsRequestData> {
           state ->
               GroupReads.describe(state, group)
                   .orElseGet(() ->
-                      missing(
+                      missingGroupEntry(
                           group,
                           version,
                           GroupReads.exists(state, group)
                               ? "Group %s is not a classic group."
                               : "Group %s not found.")));
     } catch (ApiException e) {
-      return refused(group, Errors.forException(e));
+      return errorEntry(group, Errors.forException(e));
     }
   }
 
-  private static DescribedGroup missing(String group, short version, String why) {
+  private static DescribedGroup missingGroupEntry(String group, short version, String why) {
     DescribedGroup dead = new DescribedGroup().setGroupId(group).setGroupState(DEAD);
     return version < FIRST_WITH_NOT_FOUND
         ? dead
         : dead.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage(why.formatted(group));
   }
 
-  private static DescribedGroup refused(String group, Errors error) {
+  private static DescribedGroup errorEntry(String group, Errors error) {
     return new DescribedGroup().setGroupId(group).setErrorCode(error.code());
   }
 }

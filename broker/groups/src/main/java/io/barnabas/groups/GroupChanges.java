@@ -36,13 +36,13 @@ final class GroupChanges implements Auditor {
       case DeleteGroupsResponseData it ->
           it.results().stream()
               .map(each -> new Change(Deed.DELETE, "group " + each.groupId(), each.errorCode()));
-      case OffsetDeleteResponseData it -> offsets((OffsetDeleteRequestData) request, it);
-      case ResetResponse it -> resets(before, (OffsetCommitRequestData) request, it);
+      case OffsetDeleteResponseData it -> offsetDeletions((OffsetDeleteRequestData) request, it);
+      case ResetResponse it -> offsetResets(before, (OffsetCommitRequestData) request, it);
       default -> Stream.empty();
     };
   }
 
-  private static Stream<Change> offsets(
+  private static Stream<Change> offsetDeletions(
       OffsetDeleteRequestData request, OffsetDeleteResponseData response) {
     String group = "group " + Change.shortened(request.groupId());
     if (response.errorCode() != Errors.NONE.code()) {
@@ -59,26 +59,27 @@ final class GroupChanges implements Auditor {
                         Errors.forCode(each.errorCode()))));
   }
 
-  private static Stream<Change> resets(
+  private static Stream<Change> offsetResets(
       ClusterImage image, OffsetCommitRequestData commit, OffsetCommitResponseData response) {
     Map<String, Map<Integer, Long>> asked = new HashMap<>();
     for (var topic : commit.topics()) {
       var offsets =
-          asked.computeIfAbsent(name(image, topic.name(), topic.topicId()), _ -> new HashMap<>());
+          asked.computeIfAbsent(
+              topicName(image, topic.name(), topic.topicId()), _ -> new HashMap<>());
       topic
           .partitions()
           .forEach(each -> offsets.put(each.partitionIndex(), each.committedOffset()));
     }
     String group = "group " + Change.shortened(commit.groupId());
-    return response.topics().stream().flatMap(topic -> resets(image, group, topic, asked));
+    return response.topics().stream().flatMap(topic -> offsetResets(image, group, topic, asked));
   }
 
-  private static Stream<Change> resets(
+  private static Stream<Change> offsetResets(
       ClusterImage image,
       String group,
       OffsetCommitResponseData.OffsetCommitResponseTopic topic,
       Map<String, Map<Integer, Long>> asked) {
-    String name = name(image, topic.name(), topic.topicId());
+    String name = topicName(image, topic.name(), topic.topicId());
     Map<Integer, Long> offsets = asked.getOrDefault(name, Map.of());
     return topic.partitions().stream()
         .map(each -> {
@@ -92,7 +93,7 @@ final class GroupChanges implements Auditor {
         });
   }
 
-  private static String name(ClusterImage image, String given, Uuid id) {
+  private static String topicName(ClusterImage image, String given, Uuid id) {
     return given.isEmpty()
         ? image.topicById(id).map(TopicImage::name).orElse(id.toString())
         : given;

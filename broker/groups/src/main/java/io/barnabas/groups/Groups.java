@@ -18,10 +18,11 @@ public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
   /**
    * Checks the ACLs, submits a command to the group's coordinator on this node, and responds to the
    * call with the result.
+   *
    * @param operation the operation that the client must be allowed on the group
    * @param refusal builds the error response if the command is not authorized or fails
    */
-  <A extends ApiMessage> void decide(
+  <A extends ApiMessage> void submitAndRespond(
       Call call,
       AclOperation operation,
       String group,

@@ -115,7 +115,7 @@ public final class GroupsFeature implements Feature {
         Route.local(new DeleteGroupsHandler(groups)).audited(auditor),
         Route.local(new OffsetCommitHandler(groups)).audited(auditor),
         Route.local(new TxnOffsetCommitHandler(replicas, groups, verifier)),
-        Route.local(new OffsetFetchHandler(groups, check::confirm)),
+        Route.local(new OffsetFetchHandler(groups, check::confirmLeadership)),
         Route.local(new OffsetDeleteHandler(images, groups)).audited(auditor));
   }
 

@@ -13,6 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles Heartbeat, versions 0 to 4, by which a member of a classic group keeps its session alive
  * and learns whether it must rejoin. Version 1 adds a throttle time, 3 static members, 4 the
  * compact encoding.
+ *
  * <p>While the coordinator is loading, it cannot tell whether the member must rejoin. It responds
  * without an error, because some clients revoke all their partitions after any error.
  */
@@ -26,7 +27,7 @@ final class HeartbeatHandler extends Handler<HeartbeatRequestData> {
 
   @Override
   public void handle(HeartbeatRequestData request, Call call) {
-    groups.<HeartbeatResponseData>decide(
+    groups.<HeartbeatResponseData>submitAndRespond(
         call,
         AclOperation.READ,
         request.groupId(),

@@ -19,15 +19,16 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles JoinGroup, versions 0 to 9, which adds a member to a classic group. Responds when all
  * members have joined the next generation, or the rebalance timeout has passed. The versions add:
+ *
  * <ul>
- * <li>1: a rebalance timeout separate from the session timeout
- * <li>2: a throttle time
- * <li>4: a new member first gets its ID with MEMBER_ID_REQUIRED, and joins again with it
- * <li>5: static members
- * <li>6: compact encoding
- * <li>7: the protocol type in the response, and a nullable protocol name
- * <li>8: the member's reason for joining
- * <li>9: a leader can be told to skip the assignment
+ *   <li>1: a rebalance timeout separate from the session timeout
+ *   <li>2: a throttle time
+ *   <li>4: a new member first gets its ID with MEMBER_ID_REQUIRED, and joins again with it
+ *   <li>5: static members
+ *   <li>6: compact encoding
+ *   <li>7: the protocol type in the response, and a nullable protocol name
+ *   <li>8: the member's reason for joining
+ *   <li>9: a leader can be told to skip the assignment
  * </ul>
  */
 final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
@@ -60,7 +61,7 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
             images.get());
     // A member may wait for minutes, so the error callback must not retain the whole request.
     String memberId = request.memberId();
-    groups.<JoinGroupResponseData>decide(
+    groups.<JoinGroupResponseData>submitAndRespond(
         call,
         AclOperation.READ,
         request.groupId(),

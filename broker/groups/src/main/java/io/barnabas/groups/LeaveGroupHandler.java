@@ -40,12 +40,12 @@ final class LeaveGroupHandler extends Handler<LeaveGroupRequestData> {
             : new LeaveGroupRequestData()
                 .setGroupId(request.groupId())
                 .setMembers(List.of(new MemberIdentity().setMemberId(request.memberId())));
-    groups.<LeaveGroupResponseData>decide(
+    groups.<LeaveGroupResponseData>submitAndRespond(
         call,
         AclOperation.READ,
         request.groupId(),
         new GroupCommand.Leave(asked),
-        response -> many ? response : ofOne(response),
+        response -> many ? response : toSingleMemberResponse(response),
         error -> new LeaveGroupResponseData().setErrorCode(error.code()));
   }
 
@@ -53,7 +53,7 @@ final class LeaveGroupHandler extends Handler<LeaveGroupRequestData> {
    * Converts a LeaveGroup response for versions before 3, which have a single member: that member's
    * error becomes the top-level error.
    */
-  private static ApiMessage ofOne(LeaveGroupResponseData response) {
+  private static ApiMessage toSingleMemberResponse(LeaveGroupResponseData response) {
     short error =
         response.members().isEmpty()
             ? response.errorCode()

@@ -10,14 +10,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Handles OffsetCommit, versions 2 to 10, which stores a group's consumed offsets. Responds when
  * the offsets are replicated. The versions add:
+ *
  * <ul>
- * <li>3: a throttle time
- * <li>5: no retention time in the request
- * <li>6: leader epochs
- * <li>7: static members
- * <li>8: compact encoding
- * <li>9: member epochs of the consumer protocol
- * <li>10: topic IDs instead of names
+ *   <li>3: a throttle time
+ *   <li>5: no retention time in the request
+ *   <li>6: leader epochs
+ *   <li>7: static members
+ *   <li>8: compact encoding
+ *   <li>9: member epochs of the consumer protocol
+ *   <li>10: topic IDs instead of names
  * </ul>
  */
 final class OffsetCommitHandler extends Handler<OffsetCommitRequestData> {

@@ -53,35 +53,39 @@ final class OffsetCommits {
     }
     CommittedTopics topics =
         new CommittedTopics(groups.coordinator().image(), version >= FIRST_WITH_TOPIC_IDS);
-    OffsetCommitRequestData known =
+    OffsetCommitRequestData accepted =
         new OffsetCommitRequestData()
             .setGroupId(request.groupId())
             .setGenerationIdOrMemberEpoch(request.generationIdOrMemberEpoch())
             .setMemberId(request.memberId())
             .setGroupInstanceId(request.groupInstanceId())
             .setRetentionTimeMs(request.retentionTimeMs());
-    OffsetCommitResponseData unknown = new OffsetCommitResponseData();
-    request.topics().forEach(topic -> sort(topic, topics, call.access(), known, unknown));
-    if (known.topics().isEmpty()) {
-      call.respond(response.apply(unknown));
+    OffsetCommitResponseData rejected = new OffsetCommitResponseData();
+    request
+        .topics()
+        .forEach(
+            topic -> splitAcceptedAndRefused(topic, topics, call.access(), accepted, rejected));
+    if (accepted.topics().isEmpty()) {
+      call.respond(response.apply(rejected));
       return;
     }
     boolean isOutsider = transaction.isEmpty() && request.memberId().isEmpty();
-    if (isOutsider && Groups.client(call).isAdmin() && isUndoneByMirror(known, topics.image())) {
-      call.respond(response.apply(with(refusal(known, Errors.POLICY_VIOLATION), unknown)));
+    if (isOutsider && Groups.client(call).isAdmin() && isUndoneByMirror(accepted, topics.image())) {
+      call.respond(
+          response.apply(mergeResponses(refusal(accepted, Errors.POLICY_VIOLATION), rejected)));
       return;
     }
-    groups.<OffsetCommitResponseData>decide(
+    groups.<OffsetCommitResponseData>submitAndRespond(
         call,
         AclOperation.READ,
-        known.groupId(),
+        accepted.groupId(),
         new GroupCommand.Commit(
-            known,
+            accepted,
             version,
             transaction,
             isOutsider ? Optional.of(Groups.client(call)) : Optional.empty()),
-        decided -> response.apply(with(decided, unknown)),
-        error -> response.apply(with(refusal(known, error), unknown)));
+        decided -> response.apply(mergeResponses(decided, rejected)),
+        error -> response.apply(mergeResponses(refusal(accepted, error), rejected)));
   }
 
   /**
@@ -106,12 +110,12 @@ final class OffsetCommits {
    * Splits one topic of an offset commit. Partitions that exist and are authorized are added to
    * {@code known}, and an error for each other partition is added to {@code unknown}.
    */
-  private static void sort(
+  private static void splitAcceptedAndRefused(
       OffsetCommitRequestTopic topic,
       CommittedTopics topics,
       Access access,
-      OffsetCommitRequestData known,
-      OffsetCommitResponseData unknown) {
+      OffsetCommitRequestData accepted,
+      OffsetCommitResponseData rejected) {
     Optional<TopicImage> found = topics.find(topic.name(), topic.topicId());
     Predicate<Integer> exists = number -> found.get().partitions().containsKey(number);
     OffsetCommitRequestTopic of =
@@ -129,15 +133,16 @@ final class OffsetCommits {
       } else if (found.isPresent() && exists.test(partition.partitionIndex())) {
         of.partitions().add(partition);
       } else {
-        Errors error = found.isPresent() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : topics.unknown();
+        Errors error =
+            found.isPresent() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : topics.unknownTopicError();
         refused.partitions().add(responseFor(partition, error));
       }
     }
     if (!of.partitions().isEmpty()) {
-      known.topics().add(of);
+      accepted.topics().add(of);
     }
     if (!refused.partitions().isEmpty()) {
-      unknown.topics().add(refused);
+      rejected.topics().add(refused);
     }
   }
 
@@ -145,11 +150,11 @@ final class OffsetCommits {
    * Merges the partitions of the second OffsetCommit response into the first, and returns the
    * first. Both may list the same topics, but not the same partitions.
    */
-  static OffsetCommitResponseData with(
-      OffsetCommitResponseData response, OffsetCommitResponseData unknown) {
+  static OffsetCommitResponseData mergeResponses(
+      OffsetCommitResponseData response, OffsetCommitResponseData rejected) {
     Map<TopicKey, OffsetCommitResponseTopic> byTopic = new HashMap<>();
     response.topics().forEach(topic -> byTopic.putIfAbsent(TopicKey.of(topic), topic));
-    for (OffsetCommitResponseTopic refused : unknown.topics()) {
+    for (OffsetCommitResponseTopic refused : rejected.topics()) {
       OffsetCommitResponseTopic same = byTopic.putIfAbsent(TopicKey.of(refused), refused);
       if (same == null) {
         response.topics().add(refused);

@@ -43,7 +43,7 @@ final class OffsetDeleteHandler extends Handler<OffsetDeleteRequestData> {
         unknown.topics().add(refused(topic, Errors.UNKNOWN_TOPIC_OR_PARTITION));
       }
     }
-    groups.<OffsetDeleteResponseData>decide(
+    groups.<OffsetDeleteResponseData>submitAndRespond(
         call,
         AclOperation.DELETE,
         request.groupId(),

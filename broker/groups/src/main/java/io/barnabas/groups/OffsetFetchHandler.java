@@ -61,7 +61,8 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
 
   /**
    * Confirms that this node is still the coordinator of the given groups, and returns a predicate
-   * that is true for each confirmed group ID. Implemented by {@link CoordinatorCheck#confirm}.
+   * that is true for each confirmed group ID. Implemented by {@link
+   * CoordinatorCheck#confirmLeadership}.
    */
   interface Leadership {
     Predicate<String> confirm(Call call, ClusterImage image, Collection<String> groups);
@@ -79,7 +80,9 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   @Override
   public void handle(OffsetFetchRequestData request, Call call) {
     List<OffsetFetchRequestGroup> asked =
-        call.version() >= FIRST_WITH_MANY ? request.groups() : List.of(onlyGroup(request));
+        call.version() >= FIRST_WITH_MANY
+            ? request.groups()
+            : List.of(toSingleGroupRequest(request));
     Set<String> allowed =
         asked.stream()
             .map(OffsetFetchRequestGroup::groupId)
@@ -129,11 +132,14 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
       return groups.read(id, state -> toResponse(state, group, call, Set.of()));
     }
     Set<TopicPartition> newest =
-        groups.coordinator().readNewest(id, state -> GroupReads.unstable(state, id));
+        groups
+            .coordinator()
+            .readNewest(id, state -> GroupReads.partitionsWithPendingOffsets(state, id));
     return groups.read(
         id,
         state -> {
-          Set<TopicPartition> unstable = new HashSet<>(GroupReads.unstable(state, id));
+          Set<TopicPartition> unstable =
+              new HashSet<>(GroupReads.partitionsWithPendingOffsets(state, id));
           unstable.addAll(newest);
           return toResponse(state, group, call, unstable);
         });
@@ -142,7 +148,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   private OffsetFetchResponseGroup toResponse(
       GroupsState state, OffsetFetchRequestGroup group, Call call, Set<TopicPartition> unstable) {
     Errors refusal =
-        GroupReads.mayFetch(
+        GroupReads.checkFetchingMember(
             state, group.groupId(), Optional.ofNullable(group.memberId()), group.memberEpoch());
     if (refusal != Errors.NONE) {
       return OffsetFetchResponse.groupError(group, refusal, call.version());
@@ -153,11 +159,11 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         new CommittedTopics(groups.coordinator().image(), call.version() >= FIRST_WITH_TOPIC_IDS);
     Committed committed = new Committed(state, group.groupId(), unstable);
     return group.topics() == null
-        ? all(committed, topics, call.access())
-        : some(committed, group, topics, call.access());
+        ? fetchAllOffsets(committed, topics, call.access())
+        : fetchRequestedOffsets(committed, group, topics, call.access());
   }
 
-  private static OffsetFetchRequestGroup onlyGroup(OffsetFetchRequestData request) {
+  private static OffsetFetchRequestGroup toSingleGroupRequest(OffsetFetchRequestData request) {
     OffsetFetchRequestGroup group = new OffsetFetchRequestGroup().setGroupId(request.groupId());
     if (request.topics() == null) {
       return group.setTopics(null);
@@ -176,20 +182,20 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
 
   /** A group's committed offsets, and the partitions that an open transaction may change. */
   private record Committed(GroupsState state, String group, Set<TopicPartition> unstable) {
-    OffsetFetchResponsePartitions at(TopicIdPartition partition) {
+    OffsetFetchResponsePartitions responseFor(TopicIdPartition partition) {
       return unstable.contains(partition.topicPartition())
           ? unstable(partition.partition())
           : GroupReads.offset(state, group, partition)
-              .map(offset -> found(partition.partition(), offset))
-              .orElseGet(() -> none(partition.partition()));
+              .map(offset -> offsetEntry(partition.partition(), offset))
+              .orElseGet(() -> noOffsetEntry(partition.partition()));
     }
 
     private static OffsetFetchResponsePartitions unstable(int number) {
-      return none(number).setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
+      return noOffsetEntry(number).setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
     }
   }
 
-  private static OffsetFetchResponseGroup some(
+  private static OffsetFetchResponseGroup fetchRequestedOffsets(
       Committed committed, OffsetFetchRequestGroup group, CommittedTopics topics, Access access) {
     OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(group.groupId());
     for (OffsetFetchRequestTopics asked : group.topics()) {
@@ -202,11 +208,11 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
             .partitions()
             .add(
                 refusal != Errors.NONE
-                    ? none(number).setErrorCode(refusal.code())
+                    ? noOffsetEntry(number).setErrorCode(refusal.code())
                     : topic
                         .map(known -> new TopicIdPartition(known.id(), number, known.name()))
-                        .map(committed::at)
-                        .orElseGet(() -> none(number)));
+                        .map(committed::responseFor)
+                        .orElseGet(() -> noOffsetEntry(number)));
       }
       response.topics().add(topicResponse);
     }
@@ -219,7 +225,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
       CommittedTopics topics,
       Access access) {
     if (topics.byId() && topic.isEmpty()) {
-      return topics.unknown();
+      return topics.unknownTopicError();
     }
     String name = topic.map(TopicImage::name).orElse(asked.name());
     return access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)
@@ -227,7 +233,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         : Errors.TOPIC_AUTHORIZATION_FAILED;
   }
 
-  private static OffsetFetchResponseGroup all(
+  private static OffsetFetchResponseGroup fetchAllOffsets(
       Committed committed, CommittedTopics topics, Access access) {
     Map<String, OffsetFetchResponseTopics> byName = new TreeMap<>();
     GroupReads.offsets(committed.state(), committed.group(), topics.image())
@@ -236,7 +242,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
               new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.id());
           for (int number : offsets.keySet()) {
             TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-            topicResponse.partitions().add(committed.at(id));
+            topicResponse.partitions().add(committed.responseFor(id));
           }
           if (AccessChecks.showsTopic(access, topic.name())) {
             byName.put(topic.name(), topicResponse);
@@ -247,7 +253,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         .setTopics(List.copyOf(byName.values()));
   }
 
-  private static OffsetFetchResponsePartitions found(int number, CommittedOffset offset) {
+  private static OffsetFetchResponsePartitions offsetEntry(int number, CommittedOffset offset) {
     return new OffsetFetchResponsePartitions()
         .setPartitionIndex(number)
         .setCommittedOffset(offset.offset())
@@ -255,7 +261,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         .setMetadata(offset.metadata());
   }
 
-  private static OffsetFetchResponsePartitions none(int number) {
+  private static OffsetFetchResponsePartitions noOffsetEntry(int number) {
     return new OffsetFetchResponsePartitions()
         .setPartitionIndex(number)
         .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)

@@ -97,11 +97,11 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
 
   private Found find(String group, Call call) {
     if (!images.get().features().containsKey(Features.STREAMS_VERSION)) {
-      return new Found(refused(group, Errors.UNSUPPORTED_VERSION));
+      return new Found(errorEntry(group, Errors.UNSUPPORTED_VERSION));
     } else if (!AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group)) {
-      return new Found(refused(group, Errors.GROUP_AUTHORIZATION_FAILED));
+      return new Found(errorEntry(group, Errors.GROUP_AUTHORIZATION_FAILED));
     } else if (group.isEmpty() || group.length() > StreamsChecks.MAX_ID_CHARACTERS) {
-      return new Found(refused(group, Errors.INVALID_GROUP_ID));
+      return new Found(errorEntry(group, Errors.INVALID_GROUP_ID));
     }
     try {
       return groups.read(
@@ -111,7 +111,7 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
                   describe(state, group, call.access()),
                   TopologyDescriptions.stored(state, group)));
     } catch (ApiException e) {
-      return new Found(refused(group, Errors.forException(e)));
+      return new Found(errorEntry(group, Errors.forException(e)));
     }
   }
 
@@ -122,12 +122,12 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
   private DescribedGroup describe(GroupsState state, String group, Access access) {
     if (!StreamsReads.topics(state, group).stream()
         .allMatch(topic -> AccessChecks.showsTopic(access, topic))) {
-      return refused(group, Errors.TOPIC_AUTHORIZATION_FAILED)
+      return errorEntry(group, Errors.TOPIC_AUTHORIZATION_FAILED)
           .setErrorMessage("No ACL allows the client DESCRIBE on a topic of the group.");
     }
     Optional<DescribedGroup> found = StreamsReads.describe(state, group, images.get());
     return found.orElseGet(() ->
-        refused(group, Errors.GROUP_ID_NOT_FOUND)
+        errorEntry(group, Errors.GROUP_ID_NOT_FOUND)
             .setErrorMessage(
                 (GroupReads.exists(state, group)
                         ? "Group %s is not a streams group."
@@ -135,7 +135,7 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
                     .formatted(group)));
   }
 
-  private static DescribedGroup refused(String group, Errors error) {
+  private static DescribedGroup errorEntry(String group, Errors error) {
     return new DescribedGroup().setGroupId(group).setErrorCode(error.code());
   }
 }

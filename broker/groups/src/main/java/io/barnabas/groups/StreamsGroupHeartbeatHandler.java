@@ -50,7 +50,7 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
   public void handle(StreamsGroupHeartbeatRequestData request, Call call) {
     GroupCommand command;
     try {
-      command = command(request, call);
+      command = validateAndBuildCommand(request, call);
     } catch (ApiException e) {
       call.respond(
           StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)).response());
@@ -65,7 +65,7 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
         groups
             .coordinator()
             .<StreamsResult>submit(request.groupId(), command, call.client().heapLimitKey())
-            .thenApply(result -> topics.create(request.groupId(), result, call)),
+            .thenApply(result -> topics.createMissingTopics(request.groupId(), result, call)),
         response -> response.setTopologyDescriptionRequired(asks && runsTopology(response)),
         error -> StreamsResult.refusal(error, error.message()).response());
   }
@@ -84,7 +84,8 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
    * Validates and authorizes a streams heartbeat, and builds its coordinator command. All checks
    * that need no group state are made on the caller's thread, to relieve the coordinator's thread.
    */
-  private GroupCommand command(StreamsGroupHeartbeatRequestData request, Call call) {
+  private GroupCommand validateAndBuildCommand(
+      StreamsGroupHeartbeatRequestData request, Call call) {
     if (!images.get().features().containsKey(Features.STREAMS_VERSION)) {
       throw new UnsupportedVersionException("The cluster's streams.version is 0.");
     }

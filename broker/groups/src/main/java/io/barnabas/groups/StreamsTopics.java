@@ -33,9 +33,9 @@ final class StreamsTopics {
    * The limit for the number of groups whose last creation attempt is remembered, and for the
    * number of topics in one CreateTopics request.
    */
-  private static final int MOST = 1_000;
+  private static final int MAX_GROUPS_OR_TOPICS = 1_000;
 
-  private static final int MOST_REASON_CHARACTERS = 1_000;
+  private static final int MAX_REASON_CHARACTERS = 1_000;
   private static final int TIMEOUT_MS = 30_000;
   private static final short DEFAULT = -1;
 
@@ -59,16 +59,18 @@ final class StreamsTopics {
    * Starts to create the internal topics that a streams group lacks, and returns the member's
    * heartbeat response, with the reason of an earlier failure added to its status.
    */
-  StreamsGroupHeartbeatResponseData create(String group, StreamsResult response, Call call) {
+  StreamsGroupHeartbeatResponseData createMissingTopics(
+      String group, StreamsResult response, Call call) {
     if (response.toCreate().isEmpty()) {
       return response.response();
     }
-    List<InternalTopic> topics = response.toCreate().stream().limit(MOST).toList();
-    List<String> forbidden = forbidden(topics, call.access());
+    List<InternalTopic> topics = response.toCreate().stream().limit(MAX_GROUPS_OR_TOPICS).toList();
+    List<String> forbidden = unauthorizedTopics(topics, call.access());
     Optional<String> failure =
         forbidden.isEmpty()
-            ? begin(group, topics, call)
-            : Optional.of("No ACL allows the client CREATE on " + TopicPlan.named(forbidden));
+            ? startCreation(group, topics, call)
+            : Optional.of(
+                "No ACL allows the client CREATE on " + TopicPlan.abbreviatedList(forbidden));
     for (StreamsGroupHeartbeatResponseData.Status status : response.response().status()) {
       if (status.statusCode() == Status.MISSING_INTERNAL_TOPICS.code()) {
         failure.ifPresent(why -> status.setStatusDetail(status.statusDetail() + ". " + why));
@@ -77,7 +79,7 @@ final class StreamsTopics {
     return response.response();
   }
 
-  private static List<String> forbidden(List<InternalTopic> topics, Access access) {
+  private static List<String> unauthorizedTopics(List<InternalTopic> topics, Access access) {
     return access.allowsInListing(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
         ? List.of()
         : topics.stream()
@@ -90,13 +92,13 @@ final class StreamsTopics {
    * Sends a CreateTopics request for the group to the controller, unless one is in flight. Returns
    * the reason why the previous request failed, if it did.
    */
-  private Optional<String> begin(String group, List<InternalTopic> topics, Call call) {
+  private Optional<String> startCreation(String group, List<InternalTopic> topics, Call call) {
     Attempt last;
     lock.lock();
     try {
       last = attempts.getOrDefault(group, new Attempt(false, Optional.empty()));
       attempts.putLast(group, new Attempt(true, last.failure()));
-      if (attempts.size() > MOST) {
+      if (attempts.size() > MAX_GROUPS_OR_TOPICS) {
         attempts.pollFirstEntry();
       }
     } finally {
@@ -110,7 +112,7 @@ final class StreamsTopics {
               .sendToControllerFor(call, request)
               .thenApply(StreamsTopics::failureIn)
               .exceptionally(_ -> Optional.of("The controller did not respond"))
-              .thenAccept(failure -> ended(group, failure));
+              .thenAccept(failure -> recordCreationResult(group, failure));
     }
     return last.failure();
   }
@@ -143,11 +145,11 @@ final class StreamsTopics {
                         topic.name(),
                         Objects.requireNonNullElse(
                             topic.errorMessage(), Errors.forCode(topic.errorCode()).message())))
-            .map(why -> why.substring(0, Math.min(why.length(), MOST_REASON_CHARACTERS)))
+            .map(why -> why.substring(0, Math.min(why.length(), MAX_REASON_CHARACTERS)))
             .findFirst();
   }
 
-  private void ended(String group, Optional<String> failure) {
+  private void recordCreationResult(String group, Optional<String> failure) {
     lock.lock();
     try {
       if (failure.isEmpty()) {

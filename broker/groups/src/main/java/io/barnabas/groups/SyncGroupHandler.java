@@ -15,12 +15,13 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles SyncGroup, versions 0 to 5, by which a classic group's leader sends all assignments and
  * each member fetches its own. Responds once the leader's assignments have arrived. The versions
  * add:
+ *
  * <ul>
- * <li>1: a throttle time
- * <li>3: static members
- * <li>4: compact encoding
- * <li>5: the protocol type and name; if they are missing or differ from the group's, the error is
- * INCONSISTENT_GROUP_PROTOCOL
+ *   <li>1: a throttle time
+ *   <li>3: static members
+ *   <li>4: compact encoding
+ *   <li>5: the protocol type and name; if they are missing or differ from the group's, the error is
+ *       INCONSISTENT_GROUP_PROTOCOL
  * </ul>
  */
 final class SyncGroupHandler extends Handler<SyncGroupRequestData> {
@@ -43,7 +44,7 @@ final class SyncGroupHandler extends Handler<SyncGroupRequestData> {
           new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code()));
       return;
     }
-    groups.<SyncGroupResponseData>decide(
+    groups.<SyncGroupResponseData>submitAndRespond(
         call,
         AclOperation.READ,
         request.groupId(),

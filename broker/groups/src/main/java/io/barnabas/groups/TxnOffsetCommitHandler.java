@@ -79,7 +79,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
       return;
     }
     try {
-      Replica offsets = offsetsOf(request.groupId());
+      Replica offsets = offsetsLeaderReplica(request.groupId());
       VerificationGuard guard =
           offsets
               .log()
@@ -90,7 +90,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
                       0,
                       call.version() >= FIRST_THAT_ADDS));
       if (guard.needsCoordinator()) {
-        verify(call, request, offsets.id().topicPartition(), guard);
+        verifyAndCommit(call, request, offsets.id().topicPartition(), guard);
       } else {
         commit(call, request, guard);
       }
@@ -113,7 +113,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
    * Returns this node's replica of the {@code __consumer_offsets} partition that stores the group.
    * Throws NotCoordinatorException unless that replica is the leader.
    */
-  private Replica offsetsOf(String group) {
+  private Replica offsetsLeaderReplica(String group) {
     OptionalInt number = groups.coordinator().partitionOf(group);
     return number.stream()
         .mapToObj(each -> new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, each))
@@ -127,7 +127,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
    * Asks the transaction coordinator to confirm that the offsets partition is part of the
    * transaction, and then commits the offsets or responds with the error.
    */
-  private void verify(
+  private void verifyAndCommit(
       Call call,
       TxnOffsetCommitRequestData request,
       TopicPartition partition,
@@ -164,18 +164,18 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
     Producer producer = new Producer(request.producerId(), request.producerEpoch());
     commits.commit(
         call,
-        plain(request),
+        toOffsetCommitRequest(request),
         call.version() >= FIRST_WITH_TOPIC_IDS ? OffsetCommits.FIRST_WITH_TOPIC_IDS : OLD_ERRORS,
         Optional.of(new OpenTransaction(producer, Optional.of(guard))),
         TxnOffsetCommitHandler::toResponse);
   }
 
   private static void refuse(Call call, TxnOffsetCommitRequestData request, Errors error) {
-    call.respond(toResponse(OffsetCommits.refusal(plain(request), error)));
+    call.respond(toResponse(OffsetCommits.refusal(toOffsetCommitRequest(request), error)));
   }
 
   /** Converts a TxnOffsetCommit request to an OffsetCommit request with the same offsets. */
-  private static OffsetCommitRequestData plain(TxnOffsetCommitRequestData request) {
+  private static OffsetCommitRequestData toOffsetCommitRequest(TxnOffsetCommitRequestData request) {
     OffsetCommitRequestData plain =
         new OffsetCommitRequestData()
             .setGroupId(request.groupId())

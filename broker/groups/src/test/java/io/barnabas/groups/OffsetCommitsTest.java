@@ -31,7 +31,7 @@ class OffsetCommitsTest {
     for (int i = 0; i < MANY; i++) {
       unknown.topics().add(topic("t" + i, 1));
     }
-    OffsetCommitResponseData all = OffsetCommits.with(known, unknown);
+    OffsetCommitResponseData all = OffsetCommits.mergeResponses(known, unknown);
     assertThat(all.topics()).hasSize(MANY);
     assertThat(all.topics().getFirst().partitions())
         .extracting(OffsetCommitResponsePartition::partitionIndex)

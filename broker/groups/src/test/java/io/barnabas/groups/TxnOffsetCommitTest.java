@@ -119,7 +119,8 @@ class TxnOffsetCommitTest {
   }
 
   private static boolean isUnstable(Groups groups) {
-    return groups.read("g", state -> !GroupReads.unstable(state, "g").isEmpty());
+    return groups.read(
+        "g", state -> !GroupReads.partitionsWithPendingOffsets(state, "g").isEmpty());
   }
 
   @ParameterizedTest

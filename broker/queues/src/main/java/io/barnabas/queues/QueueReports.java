@@ -39,12 +39,12 @@ final class QueueReports implements QueueStats {
     this.node = node;
   }
 
-  private static boolean needsLook(SharePartition partition, World world) {
+  private static boolean isSuspect(SharePartition partition, World world) {
     long nowMs = world.clock().wallTimeMillis();
     return partition.report().filter(it -> it.needsAttention(nowMs)).isPresent();
   }
 
-  private static boolean hidesSome(List<SharePartition> partitions, Access access) {
+  private static boolean hasPartitionsHiddenByAcls(List<SharePartition> partitions, Access access) {
     return access.allowsInListing(
             AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
         && !partitions.stream()
@@ -59,13 +59,13 @@ final class QueueReports implements QueueStats {
 
   CompletableFuture<QueuesReport> report(World world, QueuesQuery query, Access access) {
     List<SharePartition> selected =
-        loaded()
+        loadedPartitions()
             .filter(each -> query.group().map(each.key().group()::equals).orElse(true))
-            .filter(each -> !query.suspectsOnly() || needsLook(each, world))
+            .filter(each -> !query.suspectsOnly() || isSuspect(each, world))
             .toList();
     List<SharePartition> asked =
         selected.stream().filter(each -> showsGroup(access, each.key().group())).toList();
-    boolean hidesSuspects = query.suspectsOnly() && hidesSome(selected, access);
+    boolean hidesSuspects = query.suspectsOnly() && hasPartitionsHiddenByAcls(selected, access);
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<QueuesReport> report =
         started.thenApply(_ -> {
@@ -104,7 +104,7 @@ final class QueueReports implements QueueStats {
         .isPresent();
   }
 
-  private Stream<SharePartition> loaded() {
+  private Stream<SharePartition> loadedPartitions() {
     return node.get().stream().flatMap(parts -> parts.partitions().all().stream());
   }
 
@@ -114,7 +114,7 @@ final class QueueReports implements QueueStats {
 
   @Override
   public List<QueuePartition> partitions() {
-    return loaded().flatMap(each -> each.report().stream()).toList();
+    return loadedPartitions().flatMap(each -> each.report().stream()).toList();
   }
 
   @Override

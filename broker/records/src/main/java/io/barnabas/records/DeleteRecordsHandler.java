@@ -60,7 +60,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
     List<Deleting> deleting = new ArrayList<>();
     Countdown countdown =
         new Countdown(() -> {
-          deleting.forEach(Deleting::settle);
+          deleting.forEach(Deleting::copyOutcomeToResponse);
           translateErrors(response, call.version());
           call.respond(response);
         });
@@ -151,7 +151,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
       this.result = result;
     }
 
-    void settle() {
+    void copyOutcomeToResponse() {
       Outcome settled = outcome;
       result.setErrorCode(settled.error().code()).setLowWatermark(settled.lowWatermark());
     }

@@ -132,7 +132,9 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
         && request.replicaId() != ListOffsetsRequest.DEBUGGING_REPLICA_ID) {
       return Errors.INVALID_REQUEST;
     }
-    return knows(asked.timestamp(), call.version()) ? Errors.NONE : Errors.UNSUPPORTED_VERSION;
+    return isTimestampSupported(asked.timestamp(), call.version())
+        ? Errors.NONE
+        : Errors.UNSUPPORTED_VERSION;
   }
 
   /**
@@ -148,7 +150,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
       ListOffsetsPartitionResponse response) {
     CompletableFuture<OffsetAndTimestamp> search;
     boolean isSummarized =
-        limit(request) == ReadLimit.LOG_END
+        readLimitOf(request) == ReadLimit.LOG_END
             && version >= FIRST_FLEXIBLE
             && asked.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP;
     try {
@@ -160,7 +162,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
       search =
           replica.findOffset(
               asked.timestamp(),
-              limit(request),
+              readLimitOf(request),
               asked.currentLeaderEpoch() < 0
                   ? OptionalInt.empty()
                   : OptionalInt.of(asked.currentLeaderEpoch()));
@@ -194,7 +196,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
         LegacyErrors.translateForVersion(ApiKeys.LIST_OFFSETS, version, error).code());
   }
 
-  private static boolean knows(long timestamp, short version) {
+  private static boolean isTimestampSupported(long timestamp, short version) {
     return timestamp >= 0
         || (timestamp >= -FIRST_WITH_SPECIAL.length
             && version >= FIRST_WITH_SPECIAL[(int) -timestamp - 1]);
@@ -204,7 +206,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
    * Returns how far a request may see: to the high watermark or last stable offset for a consumer,
    * and to the log end for the debugging replica ID.
    */
-  private static ReadLimit limit(ListOffsetsRequestData request) {
+  private static ReadLimit readLimitOf(ListOffsetsRequestData request) {
     if (request.replicaId() != ListOffsetsRequest.CONSUMER_REPLICA_ID) {
       return ReadLimit.LOG_END;
     }

@@ -62,7 +62,7 @@ final class OffsetForLeaderEpochHandler extends Handler<OffsetForLeaderEpochRequ
             !isVisible
                 ? refused(partition, Errors.TOPIC_AUTHORIZATION_FAILED)
                 : isConsumer(request.replicaId())
-                    ? end(lookup, topic.topic(), partition)
+                    ? epochEndOffset(lookup, topic.topic(), partition)
                     : refused(partition, Errors.INVALID_REQUEST));
       }
       response
@@ -81,7 +81,7 @@ final class OffsetForLeaderEpochHandler extends Handler<OffsetForLeaderEpochRequ
         || replicaId == DEBUGGING_REPLICA_ID;
   }
 
-  private static EpochEndOffset end(
+  private static EpochEndOffset epochEndOffset(
       ReplicaLookup lookup, String topic, OffsetForLeaderPartition asked) {
     EpochEndOffset response = new EpochEndOffset().setPartition(asked.partition());
     try {

@@ -169,7 +169,7 @@ record NodeFeatures(
     ShareGroupTopics topics = new ShareGroupTopics(controller::image, client);
     lifecycle.add("The look-ups of share groups' topics", topics);
     return new ConfigsFeature(
-        live, controller::image, writer, live.atStart()::hasTlsValue, topics::of);
+        live, controller::image, writer, live.atStart()::hasTlsValue, topics::topicsOfGroup);
   }
 
   private Optional<SchemaRegistry> registry(InternalClient client, Lifecycle lifecycle)

@@ -67,7 +67,7 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
     } else {
       Futures.respond(
           call,
-          offsets()
+          ensureOffsetsTopic()
               .thenCompose(topic ->
                   add(
                       request,
@@ -83,7 +83,7 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
    * Returns the topic {@code __consumer_offsets}, creating it and waiting for it if necessary,
    * because some clients do not retry soon enough.
    */
-  private CompletableFuture<TopicImage> offsets() {
+  private CompletableFuture<TopicImage> ensureOffsetsTopic() {
     Optional<TopicImage> known = controller.image().topicByName(Topic.GROUP_METADATA_TOPIC_NAME);
     if (known.isPresent()) {
       return CompletableFuture.completedFuture(known.get());
@@ -116,6 +116,7 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
 
   private static AddOffsetsToTxnResponseData toResponse(Errors error, Call call) {
     return new AddOffsetsToTxnResponseData()
-        .setErrorCode(Transactions.forClient(error, call.version() >= FIRST_WITH_FENCED).code());
+        .setErrorCode(
+            Transactions.errorForClient(error, call.version() >= FIRST_WITH_FENCED).code());
   }
 }

@@ -128,7 +128,7 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
                   (short) Transactions.clientVersion(!isOfClient)))
           .exceptionally(failure ->
               new PartitionsResult(FutureFailures.error(failure), TransactionPartitions.NONE))
-          .thenApply(response -> with(errors, response, call.version()));
+          .thenApply(response -> applyCoordinatorResult(errors, response, call.version()));
     }
     return CompletableFuture.completedFuture(errors);
   }
@@ -168,9 +168,9 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
         : !TopicImage.isInternal(topic) || topic.equals(Topic.GROUP_METADATA_TOPIC_NAME);
   }
 
-  private static Map<TopicPartition, Errors> with(
+  private static Map<TopicPartition, Errors> applyCoordinatorResult(
       Map<TopicPartition, Errors> errors, PartitionsResult response, short version) {
-    Errors ofAll = Transactions.forClient(response.error(), version >= FIRST_WITH_FENCED);
+    Errors ofAll = Transactions.errorForClient(response.error(), version >= FIRST_WITH_FENCED);
     errors.replaceAll((partition, error) -> ofAll);
     response
         .missing()

@@ -64,7 +64,7 @@ final class EndTxnHandler extends Handler<EndTxnRequestData> {
     EndTxnResponseData response =
         new EndTxnResponseData()
             .setErrorCode(
-                Transactions.forClient(decided.error(), version >= FIRST_WITH_FENCED).code());
+                Transactions.errorForClient(decided.error(), version >= FIRST_WITH_FENCED).code());
     return version < FIRST_WITH_EPOCH
         ? response
         : response

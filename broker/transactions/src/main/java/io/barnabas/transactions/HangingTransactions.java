@@ -78,10 +78,11 @@ public final class HangingTransactions implements AutoCloseable {
 
   /**
    * The functions with which hanging transactions are looked up and aborted.
+   *
    * @param ender starts to write a transaction's marker without blocking, and completes when it is
-   * replicated
+   *     replicated
    * @param maxTimeoutMs the value of transaction.max.timeout.ms, which no healthy transaction
-   * exceeds
+   *     exceeds
    */
   public record Coordinators(
       KnownTransactions known,
@@ -104,7 +105,7 @@ public final class HangingTransactions implements AutoCloseable {
   private void run() {
     TaskStatus status = world.tasks().of(TransactionDeclarations.HANGING_TRANSACTIONS);
     try {
-      if (look()) {
+      if (checkAndAbortHanging()) {
         status.succeeded();
       } else {
         status.failed(
@@ -115,18 +116,18 @@ public final class HangingTransactions implements AutoCloseable {
       LOG.warn(
           "Idle transactions stay open, because not all coordinators respond: {}",
           String.valueOf(e.getCause()));
-      forget();
+      clearSuspects();
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       LOG.error("A defect: hanging transactions are not found now", e);
       status.failed(e.toString());
-      forget();
+      clearSuspects();
     } finally {
       schedule();
     }
   }
 
-  private void forget() {
+  private void clearSuspects() {
     unknown = Set.of();
   }
 
@@ -135,16 +136,16 @@ public final class HangingTransactions implements AutoCloseable {
    * checks. Returns false if there are idle transactions but a partition of {@code
    * __transaction_state} has no leader.
    */
-  private boolean look() {
+  private boolean checkAndAbortHanging() {
     Map<Suspect, Supplier<CompletableFuture<?>>> suspects = suspects();
     Optional<Map<Integer, Integer>> before = coordinators();
     if (suspects.isEmpty() || before.isEmpty()) {
-      forget();
+      clearSuspects();
       return suspects.isEmpty();
     }
     Set<Long> producers =
         suspects.keySet().stream().map(Suspect::producerId).collect(Collectors.toSet());
-    List<KnownTransactions.Known> found = known.of(producers).join();
+    List<KnownTransactions.Known> found = known.transactionsOf(producers).join();
     boolean isSure = before.equals(coordinators()) && before.equals(coordinators);
     Set<Suspect> stillUnknown = new HashSet<>();
     suspects.forEach((suspect, end) -> {

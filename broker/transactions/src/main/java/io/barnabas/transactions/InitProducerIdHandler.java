@@ -63,7 +63,7 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
     boolean hasId = request.producerId() != RecordBatch.NO_PRODUCER_ID;
     boolean hasEpoch = request.producerEpoch() != RecordBatch.NO_PRODUCER_EPOCH;
     String transactionalId = request.transactionalId();
-    Errors forbidden = forbidden(call.access(), transactionalId);
+    Errors forbidden = authorizationError(call.access(), transactionalId);
     if (forbidden != Errors.NONE) {
       call.respond(refusal(forbidden));
     } else if (hasId != hasEpoch || (transactionalId != null && !isValid(transactionalId))) {
@@ -86,8 +86,8 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
               transactionalId, request.transactionTimeoutMs(), has, call.client().heapLimitKey()),
           decided ->
               toResponse(decided.producer())
-                  .setErrorCode(Transactions.forClient(decided.error(), knowsFenced).code()),
-          error -> refusal(Transactions.forClient(error, knowsFenced)));
+                  .setErrorCode(Transactions.errorForClient(decided.error(), knowsFenced).code()),
+          error -> refusal(Transactions.errorForClient(error, knowsFenced)));
     }
   }
 
@@ -95,7 +95,7 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
    * Authorizes InitProducerId, and returns the error or NONE. A transactional ID needs WRITE on it;
    * an idempotent producer needs IDEMPOTENT_WRITE on the cluster or WRITE on some topic.
    */
-  private static Errors forbidden(Access access, @Nullable String transactionalId) {
+  private static Errors authorizationError(Access access, @Nullable String transactionalId) {
     if (transactionalId != null) {
       return access.allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)
           ? Errors.NONE

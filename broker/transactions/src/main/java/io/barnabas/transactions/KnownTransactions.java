@@ -25,5 +25,5 @@ public interface KnownTransactions {
    * @return the transactions of these producers, with the partitions that lack a marker. Fails if
    *     one coordinator does not respond, or has not loaded all its partitions
    */
-  CompletableFuture<List<Known>> of(Set<Long> producerIds);
+  CompletableFuture<List<Known>> transactionsOf(Set<Long> producerIds);
 }

@@ -26,9 +26,9 @@ final class MarkerLink implements MarkerQueues.Brokers {
    * Limits the threads that append markers on this node, because each attempt that blocks on a hung
    * disk keeps its thread beyond the timeout.
    */
-  private static final int MOST_APPENDERS = 4;
+  private static final int MAX_APPENDERS = 4;
 
-  private final Semaphore appenders = new Semaphore(MOST_APPENDERS);
+  private final Semaphore appenders = new Semaphore(MAX_APPENDERS);
   private final World world;
   private final int nodeId;
   private final InternalClient.Brokers brokers;

@@ -35,7 +35,7 @@ final class ProducerIds {
   private static final int MAX_WAITING = 10_000;
 
   /** The next block is requested when only this many IDs remain, a tenth of a block. */
-  private static final long LOW = AllocateProducerIds.BLOCK_LENGTH / 10;
+  private static final long PREFETCH_THRESHOLD = AllocateProducerIds.BLOCK_LENGTH / 10;
 
   private static final long NOT_REGISTERED = -1;
 
@@ -62,6 +62,7 @@ final class ProducerIds {
 
   /**
    * Creates the source, which has no IDs until the first request.
+   *
    * @param allocation asks the controller for a block without blocking
    */
   ProducerIds(
@@ -84,7 +85,7 @@ final class ProducerIds {
         given.add(new Given(asker, OptionalLong.empty()));
       } else {
         waiting.add(asker);
-        giveTo(given);
+        assignIdsToWaiters(given);
       }
       allocate = mustAllocate();
     } finally {
@@ -136,7 +137,7 @@ final class ProducerIds {
   }
 
   /** Gives ids to the waiting requests in their order, until the ids run out. */
-  private void giveTo(List<Given> given) {
+  private void assignIdsToWaiters(List<Given> given) {
     dropSkipped();
     while (!waiting.isEmpty()) {
       if (current.left() == 0) {
@@ -166,7 +167,7 @@ final class ProducerIds {
   }
 
   private boolean mustAllocate() {
-    boolean must = !allocating && following == null && current.left() <= LOW;
+    boolean must = !allocating && following == null && current.left() <= PREFETCH_THRESHOLD;
     allocating |= must;
     return must;
   }
@@ -186,7 +187,7 @@ final class ProducerIds {
       if (block != null && isGood) {
         endId = block.firstId() + block.length();
         following = new Range(block.firstId(), endId);
-        giveTo(given);
+        assignIdsToWaiters(given);
         more = mustAllocate();
       } else {
         waiting.forEach(asker -> given.add(new Given(asker, OptionalLong.empty())));

@@ -88,7 +88,7 @@ public final class TransactionCoordinators
   }
 
   @Override
-  public CompletableFuture<List<Known>> of(Set<Long> producerIds) {
+  public CompletableFuture<List<Known>> transactionsOf(Set<Long> producerIds) {
     ListTransactionsRequestData request =
         new ListTransactionsRequestData().setProducerIdFilters(List.copyOf(producerIds));
     Queue<Known> known = new ConcurrentLinkedQueue<>();

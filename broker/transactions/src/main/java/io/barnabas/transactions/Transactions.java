@@ -77,8 +77,9 @@ record Transactions(
   /**
    * Applies the reader to the replicated state of the {@code __transaction_state} partition that
    * stores a transactional ID.
+   *
    * @throws org.apache.kafka.common.errors.ApiException if this node is not its coordinator or is
-   * still loading
+   *     still loading
    */
   <R> R read(String id, Function<TransactionsState, R> reader) {
     if (!isServed()) {
@@ -90,6 +91,7 @@ record Transactions(
   /**
    * Applies the reader to the replicated state of each {@code __transaction_state} partition that
    * this node leads.
+   *
    * @throws org.apache.kafka.common.errors.ApiException if a partition is still loading
    */
   <R> List<R> readAll(Function<TransactionsState, R> reader) {
@@ -119,7 +121,7 @@ record Transactions(
    * @param knowsFenced whether the client knows PRODUCER_FENCED; older clients get
    *     INVALID_PRODUCER_EPOCH
    */
-  static Errors forClient(Errors error, boolean knowsFenced) {
+  static Errors errorForClient(Errors error, boolean knowsFenced) {
     return switch (error) {
       case PRODUCER_FENCED -> knowsFenced ? error : Errors.INVALID_PRODUCER_EPOCH;
       // The transaction has too many partitions for one record.

@@ -98,7 +98,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     List<Writing> all = new ArrayList<>();
     Countdown countdown =
         new Countdown(() -> {
-          all.forEach(Writing::settle);
+          all.forEach(Writing::copyOutcomeToResponse);
           call.respond(response);
         });
     for (WritableTxnMarker marker : request.markers()) {
@@ -144,7 +144,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
         request.markers().stream().map(WritableTxnMarker::producerId).collect(Collectors.toSet());
     long beganNanos = world.clock().nanoTime();
     try {
-      return known.of(producers).join().stream()
+      return known.transactionsOf(producers).join().stream()
           .filter(each ->
               !call.access()
                   .allowsInListing(
@@ -235,7 +235,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
       return countdown.isOver();
     }
 
-    void settle() {
+    void copyOutcomeToResponse() {
       result.setErrorCode(outcome.code());
     }
   }

@@ -209,7 +209,9 @@ class TransactionalOffsetsTest {
           group,
           state -> {
             boolean isStable =
-                !stable || !GroupReads.unstable(state, group).contains(partition.topicPartition());
+                !stable
+                    || !GroupReads.partitionsWithPendingOffsets(state, group)
+                        .contains(partition.topicPartition());
             Optional<CommittedOffset> offset =
                 GroupReads.offset(state, group, partition).filter(found -> isStable);
             return line(

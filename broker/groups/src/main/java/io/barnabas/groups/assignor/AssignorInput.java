@@ -13,6 +13,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The input of an assignor: a consumer group's members and the topics that they subscribe to.
+ *
  * @param members the members by member ID
  * @param partitions the number of partitions of each subscribed topic, by topic ID
  */
@@ -20,6 +21,7 @@ public record AssignorInput(
     SortedMap<String, Member> members, SortedMap<Uuid, Integer> partitions) {
   /**
    * A group member as an assignor's input.
+   *
    * @param instanceId the group instance ID, if the member is static
    * @param topics the IDs of the existing topics that the member subscribes to
    * @param before the member's previous target assignment
@@ -32,14 +34,14 @@ public record AssignorInput(
     return members.values().stream().map(Member::topics).distinct().count() <= 1;
   }
 
-  Map<String, NavigableSet<PartitionId>> emptyShares() {
+  Map<String, NavigableSet<PartitionId>> emptyAssignments() {
     Map<String, NavigableSet<PartitionId>> shares = new TreeMap<>();
     members.keySet().forEach(id -> shares.put(id, new TreeSet<>()));
     return shares;
   }
 
   /** Returns all partitions of the subscribed topics, sorted by topic ID and partition number. */
-  List<PartitionId> all() {
+  List<PartitionId> allPartitions() {
     List<PartitionId> all = new ArrayList<>();
     partitions.forEach((topic, count) -> {
       for (int i = 0; i < count; i++) {
@@ -49,7 +51,7 @@ public record AssignorInput(
     return all;
   }
 
-  boolean mayHave(Member member, PartitionId partition) {
+  boolean isAssignable(Member member, PartitionId partition) {
     Integer count = partitions.get(partition.topic());
     return count != null
         && partition.number() < count

@@ -24,10 +24,10 @@ public final class RangeAssignor implements Assignor {
 
   @Override
   public Map<String, NavigableSet<PartitionId>> assign(AssignorInput input) {
-    Map<String, NavigableSet<PartitionId>> shares = input.emptyShares();
+    Map<String, NavigableSet<PartitionId>> shares = input.emptyAssignments();
     topicsByReaders(input)
         .forEach((readers, topics) -> {
-          List<String> inOrder = inOrder(input, readers, topics);
+          List<String> inOrder = orderByPreviousAssignment(input, readers, topics);
           topics.forEach(topic ->
               assign(topic, MapValues.require(input.partitions(), topic), inOrder, shares));
         });
@@ -54,7 +54,7 @@ public final class RangeAssignor implements Assignor {
     return topics;
   }
 
-  private static List<String> inOrder(
+  private static List<String> orderByPreviousAssignment(
       AssignorInput input, List<String> readers, List<Uuid> topics) {
     Map<String, Integer> places = new TreeMap<>();
     for (String id : readers) {

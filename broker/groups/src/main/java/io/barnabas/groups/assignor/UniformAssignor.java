@@ -23,7 +23,7 @@ public final class UniformAssignor implements Assignor {
    * Limits the passes that move partitions to even out an assignment. Far fewer usually suffice,
    * and otherwise the next assignment continues from the result.
    */
-  private static final int MOST_PASSES = 50;
+  private static final int MAX_PASSES = 50;
 
   @Override
   public String name() {
@@ -32,7 +32,7 @@ public final class UniformAssignor implements Assignor {
 
   @Override
   public Map<String, NavigableSet<PartitionId>> assign(AssignorInput input) {
-    Map<String, NavigableSet<PartitionId>> shares = input.emptyShares();
+    Map<String, NavigableSet<PartitionId>> shares = input.emptyAssignments();
     if (shares.isEmpty()) {
       return shares;
     }
@@ -41,24 +41,24 @@ public final class UniformAssignor implements Assignor {
         .members()
         .forEach((id, member) ->
             member.before().stream()
-                .filter(partition -> input.mayHave(member, partition))
+                .filter(partition -> input.isAssignable(member, partition))
                 .forEach(partition -> owners.putIfAbsent(partition, id)));
     owners.forEach((partition, id) -> MapValues.require(shares, id).add(partition));
     if (input.isHomogeneous()) {
-      shareEqually(input, shares, owners);
+      assignHomogeneous(input, shares, owners);
     } else {
-      shareAsMayBe(input, shares, owners);
+      assignHeterogeneous(input, shares, owners);
     }
     return shares;
   }
 
-  private static void shareEqually(
+  private static void assignHomogeneous(
       AssignorInput input,
       Map<String, NavigableSet<PartitionId>> shares,
       Map<PartitionId, String> owners) {
-    List<PartitionId> all = new ArrayList<>(input.all());
+    List<PartitionId> all = new ArrayList<>(input.allPartitions());
     AssignorInput.Member any = input.members().firstEntry().getValue();
-    all.removeIf(partition -> !input.mayHave(any, partition));
+    all.removeIf(partition -> !input.isAssignable(any, partition));
     int least = all.size() / shares.size();
     int more = all.size() % shares.size();
     for (NavigableSet<PartitionId> share : shares.values()) {
@@ -86,7 +86,7 @@ public final class UniformAssignor implements Assignor {
    * proportional to the number of partitions and subscriptions, times a logarithm, so a large group
    * does not delay other groups for long.
    */
-  private static void shareAsMayBe(
+  private static void assignHeterogeneous(
       AssignorInput input,
       Map<String, NavigableSet<PartitionId>> shares,
       Map<PartitionId, String> owners) {
@@ -107,20 +107,20 @@ public final class UniformAssignor implements Assignor {
                     .thenComparing(Comparator.naturalOrder()))
             .toList();
     Map<Uuid, List<PartitionId>> partitions = new HashMap<>();
-    for (PartitionId partition : input.all()) {
+    for (PartitionId partition : input.allPartitions()) {
       partitions.computeIfAbsent(partition.topic(), _ -> new ArrayList<>()).add(partition);
     }
     for (Uuid topic : topics) {
       Readers all = new Readers(MapValues.require(readers, topic), shares, owners);
-      partitions.getOrDefault(topic, List.of()).forEach(all::giveIfNobodys);
+      partitions.getOrDefault(topic, List.of()).forEach(all::assignIfUnowned);
     }
     boolean moved = true;
-    for (int pass = 0; moved && pass < MOST_PASSES; pass++) {
+    for (int pass = 0; moved && pass < MAX_PASSES; pass++) {
       moved = false;
       for (Uuid topic : topics) {
         Readers all = new Readers(MapValues.require(readers, topic), shares, owners);
         for (PartitionId partition : partitions.getOrDefault(topic, List.of())) {
-          moved |= all.move(partition);
+          moved |= all.moveToLeastLoaded(partition);
         }
       }
     }
@@ -151,13 +151,13 @@ public final class UniformAssignor implements Assignor {
       return new Load(MapValues.require(shares, id).size(), id);
     }
 
-    void giveIfNobodys(PartitionId partition) {
+    void assignIfUnowned(PartitionId partition) {
       if (!owners.containsKey(partition)) {
-        give(partition, loads.first().id());
+        assignTo(partition, loads.first().id());
       }
     }
 
-    private void give(PartitionId partition, String id) {
+    private void assignTo(PartitionId partition, String id) {
       loads.remove(load(id));
       MapValues.require(shares, id).add(partition);
       loads.add(load(id));
@@ -169,7 +169,7 @@ public final class UniformAssignor implements Assignor {
      * more, and returns whether it moved. Each move reduces the sum of the squared loads, so
      * balancing terminates.
      */
-    boolean move(PartitionId partition) {
+    boolean moveToLeastLoaded(PartitionId partition) {
       String owner = MapValues.require(owners, partition);
       Load idlest = loads.first();
       if (MapValues.require(shares, owner).size() - idlest.size() < 2) {
@@ -178,7 +178,7 @@ public final class UniformAssignor implements Assignor {
       loads.remove(load(owner));
       MapValues.require(shares, owner).remove(partition);
       loads.add(load(owner));
-      give(partition, idlest.id());
+      assignTo(partition, idlest.id());
       return true;
     }
   }

@@ -3,7 +3,7 @@ package io.barnabas.groups.classic;
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
-import io.barnabas.groups.state.ClassicGroup.Gathering;
+import io.barnabas.groups.state.ClassicGroup.InitialDelay;
 import io.barnabas.groups.state.ClassicGroup.State;
 import io.barnabas.groups.state.ClassicMember;
 import io.barnabas.groups.state.ClassicMember.Newcomer;
@@ -64,7 +64,7 @@ public final class ClassicJoins {
       return GroupTrigger.of(cause, member.name()).withReason(data().reason());
     }
 
-    Newcomer as(String memberId) {
+    Newcomer toNewcomer(String memberId) {
       // JoinGroup version 0 has no rebalance timeout, so the session timeout is used.
       int rebalanceTimeoutMs =
           data().rebalanceTimeoutMs() < 0 ? data().sessionTimeoutMs() : data().rebalanceTimeoutMs();
@@ -99,11 +99,11 @@ public final class ClassicJoins {
     }
     ClassicGroup group = known.orElseGet(() -> ClassicGroup.empty(request.group()));
     if (request.isNewcomer()) {
-      newcomer(step, group, request);
+      joinNewMember(step, group, request);
     } else if (group.pendingJoin().contains(request.data().memberId())) {
       add(step, group, request, request.data().memberId());
     } else {
-      known(step, group, request);
+      rejoinKnownMember(step, group, request);
     }
   }
 
@@ -123,7 +123,7 @@ public final class ClassicJoins {
     if (metadataBytes(group, request) > MAX_METADATA_BYTES) {
       return Errors.MESSAGE_TOO_LARGE;
     }
-    return group.fits(request.data().protocolType(), request.protocols())
+    return group.supportsProtocols(request.data().protocolType(), request.protocols())
         ? Errors.NONE
         : Errors.INCONSISTENT_GROUP_PROTOCOL;
   }
@@ -145,7 +145,7 @@ public final class ClassicJoins {
       case EMPTY -> true;
       case PREPARING ->
           group.member(memberId).filter(ClassicMember::awaitsJoin).isPresent()
-              || group.awaitingJoin() < limits.maxSize();
+              || group.countMembersAwaitingJoin() < limits.maxSize();
       case COMPLETING, STABLE ->
           group.member(memberId).isPresent() || group.members().size() < limits.maxSize();
     };
@@ -153,52 +153,55 @@ public final class ClassicJoins {
 
   // --- newcomers without an id
 
-  private void newcomer(GroupStep step, ClassicGroup group, Request request) {
+  private void joinNewMember(GroupStep step, ClassicGroup group, Request request) {
     Optional<ClassicMember> before = request.instanceId().flatMap(group::staticMember);
     String prefix = request.instanceId().orElse(request.command().client().id());
     String id = prefix + "-" + request.command().uniquePart();
     if (before.isPresent()) {
-      replace(step, group, before.get(), request, id);
-    } else if (request.instanceId().isPresent() || !request.command().needsKnownId()) {
+      replaceStaticMember(step, group, before.get(), request, id);
+    } else if (request.instanceId().isPresent() || !request.command().requiresKnownMemberId()) {
       add(step, group, request, id);
     } else {
-      step.keep(group.withPendingJoin(group.pendingJoin().plus(id)));
-      step.timer(new GroupTimer.Session(group.id(), id), request.data().sessionTimeoutMs());
+      step.updateInMemory(group.withPendingJoin(group.pendingJoin().plus(id)));
+      step.setTimer(new GroupTimer.Session(group.id(), id), request.data().sessionTimeoutMs());
       step.respond(request.waiter(), GroupStep.refusedJoin(id, Errors.MEMBER_ID_REQUIRED));
     }
   }
 
   private void add(GroupStep step, ClassicGroup group, Request request, String id) {
-    ClassicMember member = request.as(id).member().withJoinWaiter(request.waiter());
+    ClassicMember member = request.toNewcomer(id).member().withJoinWaiter(request.waiter());
     ClassicGroup changed =
         group
-            .adding(member, request.data().protocolType())
-            .withGathering(
-                group.gathering().map(wait -> new Gathering(wait.delayMs(), wait.leftMs(), true)));
-    step.timer(new GroupTimer.Session(group.id(), id), NEWCOMER_TIMEOUT_MS);
-    rebalance.changed(step, changed, request.trigger(GroupCause.MEMBER_JOINED, member));
+            .withNewMember(member, request.data().protocolType())
+            .withInitialDelay(
+                group
+                    .initialDelay()
+                    .map(wait -> new InitialDelay(wait.delayMs(), wait.leftMs(), true)));
+    step.setTimer(new GroupTimer.Session(group.id(), id), NEWCOMER_TIMEOUT_MS);
+    rebalance.onMembershipChanged(step, changed, request.trigger(GroupCause.MEMBER_JOINED, member));
   }
 
   /**
    * Replaces a static member that has rejoined under a new member ID, and fences the old ID. A
    * stable group whose protocol stays the same does not rebalance.
    */
-  private void replace(
+  private void replaceStaticMember(
       GroupStep step, ClassicGroup group, ClassicMember before, Request request, String id) {
     step.refuseJoin(before, before.id(), Errors.FENCED_INSTANCE_ID);
     step.refuseSync(before, Errors.FENCED_INSTANCE_ID);
-    step.cancel(new GroupTimer.Session(group.id(), before.id()));
-    ClassicMember member = before.rejoining(request.as(id));
-    ClassicGroup changed = group.replacing(before.id(), member);
-    step.heard(changed, member);
+    step.cancelTimer(new GroupTimer.Session(group.id(), before.id()));
+    ClassicMember member = before.updatedFromJoin(request.toNewcomer(id));
+    ClassicGroup changed = group.withReplacedMember(before.id(), member);
+    step.restartSessionTimer(changed, member);
     boolean sameProtocol = changed.protocol().equals(Optional.of(changed.chooseProtocol()));
     GroupTrigger trigger = request.trigger(GroupCause.STATIC_MEMBER_REPLACED, member);
     if (group.is(State.STABLE) && sameProtocol) {
       step.store(changed);
       step.history(group.id()).memberChanged(group.generation(), trigger);
-      step.respond(request.waiter(), back(group, changed, request, id));
+      step.respond(request.waiter(), staticRejoinResponse(group, changed, request, id));
     } else {
-      rebalance.changed(step, changed.with(member.withJoinWaiter(request.waiter())), trigger);
+      rebalance.onMembershipChanged(
+          step, changed.with(member.withJoinWaiter(request.waiter())), trigger);
     }
   }
 
@@ -207,10 +210,10 @@ public final class ClassicJoins {
    * too old for SkipAssignment is not told that it is the leader, because it would compute a new
    * assignment.
    */
-  private static JoinGroupResponseData back(
+  private static JoinGroupResponseData staticRejoinResponse(
       ClassicGroup before, ClassicGroup group, Request request, String id) {
-    JoinGroupResponseData response = ClassicRebalance.joined(group, id);
-    if (request.command().takesAssignmentAsItIs()) {
+    JoinGroupResponseData response = ClassicRebalance.joinResponse(group, id);
+    if (request.command().supportsSkipAssignment()) {
       return response.setSkipAssignment(group.isLeader(id));
     }
     return response.setMembers(List.of()).setLeader(before.leader().orElse(""));
@@ -218,9 +221,9 @@ public final class ClassicJoins {
 
   // --- members
 
-  private void known(GroupStep step, ClassicGroup group, Request request) {
+  private void rejoinKnownMember(GroupStep step, ClassicGroup group, Request request) {
     String id = request.data().memberId();
-    Errors wrong = group.check(id, request.instanceId());
+    Errors wrong = group.validateMemberIds(id, request.instanceId());
     if (wrong != Errors.NONE || group.is(State.EMPTY)) {
       Errors error = wrong == Errors.NONE ? Errors.UNKNOWN_MEMBER_ID : wrong;
       step.respond(request.waiter(), GroupStep.refusedJoin(id, error));
@@ -237,7 +240,7 @@ public final class ClassicJoins {
           default -> false;
         };
     if (mayStay) {
-      step.respond(request.waiter(), ClassicRebalance.joined(group, id));
+      step.respond(request.waiter(), ClassicRebalance.joinResponse(group, id));
       return;
     }
     // An earlier JoinGroup of this member that is still waiting is superseded, and gets an
@@ -247,11 +250,12 @@ public final class ClassicJoins {
     if (group.is(State.COMPLETING)) {
       step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
     }
-    ready = ready.with(member.rejoining(request.as(id)).withJoinWaiter(request.waiter()));
+    ready =
+        ready.with(member.updatedFromJoin(request.toNewcomer(id)).withJoinWaiter(request.waiter()));
     boolean readsOtherTopics =
         !group.is(State.PREPARING) && !ready.subscribedTopics().equals(group.subscribedTopics());
     GroupCause cause =
         readsOtherTopics ? GroupCause.SUBSCRIPTION_CHANGED : GroupCause.MEMBER_REJOINED;
-    rebalance.changed(step, ready, request.trigger(cause, member));
+    rebalance.onMembershipChanged(step, ready, request.trigger(cause, member));
   }
 }

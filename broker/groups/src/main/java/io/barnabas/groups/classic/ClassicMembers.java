@@ -49,23 +49,24 @@ public final class ClassicMembers {
     ClassicMember member = group.member(request.memberId()).orElseThrow();
     group = group.withPendingSync(group.pendingSync().minus(member.id()));
     if (group.is(State.STABLE)) {
-      step.keep(group);
+      step.updateInMemory(group);
       step.respond(waiter, assignment(group, member));
-      endOfSync(step, group);
-      step.heard(group, member);
+      cancelSyncTimerIfAllSynced(step, group);
+      step.restartSessionTimer(group, member);
       return;
     }
     step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
     group = group.with(member.withSyncWaiter(waiter));
     if (group.isLeader(member.id())) {
-      assign(step, group, request);
+      applyLeaderAssignments(step, group, request);
     } else {
-      step.keep(group);
+      step.updateInMemory(group);
     }
   }
 
   private static Errors refusal(ClassicGroup group, SyncGroupRequestData request) {
-    Errors wrong = group.check(request.memberId(), Optional.ofNullable(request.groupInstanceId()));
+    Errors wrong =
+        group.validateMemberIds(request.memberId(), Optional.ofNullable(request.groupInstanceId()));
     if (wrong != Errors.NONE) {
       return wrong;
     } else if (request.generationId() != group.generation()) {
@@ -85,30 +86,31 @@ public final class ClassicMembers {
     return said != null && !said.equals(is.orElse(null));
   }
 
-  private void assign(GroupStep step, ClassicGroup before, SyncGroupRequestData request) {
+  private void applyLeaderAssignments(
+      GroupStep step, ClassicGroup before, SyncGroupRequestData request) {
     Map<String, Bytes> assignments = new HashMap<>();
     request
         .assignments()
         .forEach(each -> assignments.put(each.memberId(), Bytes.of(each.assignment())));
-    ClassicGroup group = before.in(State.STABLE, step.nowMs());
+    ClassicGroup group = before.withState(State.STABLE, step.nowMs());
     for (ClassicMember member : before.members().values()) {
       Bytes own = Objects.requireNonNullElse(assignments.get(member.id()), Bytes.EMPTY);
       ClassicMember assigned = member.withAssignment(own);
       if (member.awaitsSync()) {
         step.respond(member.syncWaiter(), assignment(group, assigned));
         assigned = assigned.withSyncWaiter(ClassicMember.NO_WAITER);
-        step.heard(group, assigned);
+        step.restartSessionTimer(group, assigned);
       }
       group = group.with(assigned);
     }
     step.store(group);
-    step.history(group.id()).stabilized(group.generation(), group.members().size());
-    endOfSync(step, group);
+    step.history(group.id()).recordRebalanceCompleted(group.generation(), group.members().size());
+    cancelSyncTimerIfAllSynced(step, group);
   }
 
-  private static void endOfSync(GroupStep step, ClassicGroup group) {
+  private static void cancelSyncTimerIfAllSynced(GroupStep step, ClassicGroup group) {
     if (group.pendingSync().isEmpty()) {
-      step.cancel(new GroupTimer.Sync(group.id()));
+      step.cancelTimer(new GroupTimer.Sync(group.id()));
     }
   }
 
@@ -135,13 +137,14 @@ public final class ClassicMembers {
       return Errors.UNKNOWN_MEMBER_ID;
     }
     ClassicGroup group = known.get();
-    Errors wrong = group.check(request.memberId(), Optional.ofNullable(request.groupInstanceId()));
+    Errors wrong =
+        group.validateMemberIds(request.memberId(), Optional.ofNullable(request.groupInstanceId()));
     if (wrong != Errors.NONE) {
       return wrong;
     } else if (request.generationId() != group.generation()) {
       return Errors.ILLEGAL_GENERATION;
     }
-    step.heard(group, group.member(request.memberId()).orElseThrow());
+    step.restartSessionTimer(group, group.member(request.memberId()).orElseThrow());
     return group.is(State.PREPARING) ? Errors.REBALANCE_IN_PROGRESS : Errors.NONE;
   }
 
@@ -180,7 +183,8 @@ public final class ClassicMembers {
       return Errors.NONE;
     }
     Errors wrong =
-        group.check(identity.memberId(), Optional.ofNullable(identity.groupInstanceId()));
+        group.validateMemberIds(
+            identity.memberId(), Optional.ofNullable(identity.groupInstanceId()));
     if (wrong == Errors.NONE) {
       remove(step, group, group.member(identity.memberId()).orElseThrow(), identity);
     }

@@ -3,7 +3,7 @@ package io.barnabas.groups.classic;
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
-import io.barnabas.groups.state.ClassicGroup.Gathering;
+import io.barnabas.groups.state.ClassicGroup.InitialDelay;
 import io.barnabas.groups.state.ClassicGroup.State;
 import io.barnabas.groups.state.ClassicMember;
 import io.barnabas.groups.state.GroupLimits;
@@ -33,19 +33,19 @@ public final class ClassicRebalance {
    * Handles a classic group in which a member has joined, left or changed. Starts a rebalance, or
    * completes the current join phase if all members have now joined.
    */
-  void changed(GroupStep step, ClassicGroup group, GroupTrigger trigger) {
+  void onMembershipChanged(GroupStep step, ClassicGroup group, GroupTrigger trigger) {
     if (group.is(State.PREPARING)) {
       // Every member joins during a rebalance, so only departures are recorded in the history.
       if (trigger.cause().isTimeout() || trigger.cause() == GroupCause.MEMBER_LEFT) {
         step.history(group.id()).memberChanged(group.generation(), trigger);
       }
-      if (group.gathering().isEmpty() && group.allHaveJoined()) {
-        trigger.member().ifPresent(step.history(group.id())::waitedFor);
+      if (group.initialDelay().isEmpty() && group.allHaveJoined()) {
+        trigger.member().ifPresent(step.history(group.id())::recordAwaitedMember);
       }
-      step.keep(group);
+      step.updateInMemory(group);
       completeIfAllJoined(step, group);
     } else {
-      begin(step, group, trigger);
+      startRebalance(step, group, trigger);
     }
   }
 
@@ -53,22 +53,23 @@ public final class ClassicRebalance {
    * Starts a rebalance, in which all members must rejoin. A group that was empty first waits for
    * the initial rebalance delay.
    */
-  public void begin(GroupStep step, ClassicGroup before, GroupTrigger trigger) {
+  public void startRebalance(GroupStep step, ClassicGroup before, GroupTrigger trigger) {
     step.history(before.id())
         .rebalanceStarted(before.generation(), before.is(State.COMPLETING), trigger);
     ClassicGroup group = before.is(State.COMPLETING) ? withoutAssignments(step, before) : before;
-    step.cancel(new GroupTimer.Sync(group.id()));
+    step.cancelTimer(new GroupTimer.Sync(group.id()));
     boolean first = group.is(State.EMPTY);
-    group = group.withPendingSync(HashTreePSet.empty()).in(State.PREPARING, step.nowMs());
+    group = group.withPendingSync(HashTreePSet.empty()).withState(State.PREPARING, step.nowMs());
     if (first) {
       int delay = limits.initialRebalanceDelayMs();
       int left = Math.max(group.rebalanceTimeoutMs() - delay, 0);
-      step.keep(group.withGathering(Optional.of(new Gathering(delay, left, false))));
-      step.timer(new GroupTimer.Gather(group.id()), delay);
+      step.updateInMemory(
+          group.withInitialDelay(Optional.of(new InitialDelay(delay, left, false))));
+      step.setTimer(new GroupTimer.InitialRebalanceDelay(group.id()), delay);
     } else {
-      step.keep(group);
+      step.updateInMemory(group);
       if (!completeIfAllJoined(step, group)) {
-        step.timer(new GroupTimer.Join(group.id()), group.rebalanceTimeoutMs());
+        step.setTimer(new GroupTimer.Join(group.id()), group.rebalanceTimeoutMs());
       }
     }
   }
@@ -92,8 +93,8 @@ public final class ClassicRebalance {
    * rebalance delay. Returns whether it did.
    */
   private boolean completeIfAllJoined(GroupStep step, ClassicGroup group) {
-    if (group.gathering().isEmpty() && group.allHaveJoined()) {
-      complete(step, group);
+    if (group.initialDelay().isEmpty() && group.allHaveJoined()) {
+      completeJoinPhase(step, group);
       return true;
     }
     return false;
@@ -103,19 +104,19 @@ public final class ClassicRebalance {
    * Handles the end of the initial rebalance delay. Extends the delay if members joined during it
    * and time is left, and otherwise completes the join phase.
    */
-  public void gathered(GroupStep step, ClassicGroup group) {
-    if (group.gathering().isEmpty()) {
+  public void onInitialDelayExpired(GroupStep step, ClassicGroup group) {
+    if (group.initialDelay().isEmpty()) {
       return;
     }
-    Gathering wait = group.gathering().get();
+    InitialDelay wait = group.initialDelay().get();
     if (!wait.hasNewcomers() || wait.leftMs() == 0) {
-      complete(step, group.withGathering(Optional.empty()));
+      completeJoinPhase(step, group.withInitialDelay(Optional.empty()));
       return;
     }
     int delay = Math.min(limits.initialRebalanceDelayMs(), wait.leftMs());
     int left = Math.max(wait.leftMs() - delay, 0);
-    step.keep(group.withGathering(Optional.of(new Gathering(delay, left, false))));
-    step.timer(new GroupTimer.Gather(group.id()), delay);
+    step.updateInMemory(group.withInitialDelay(Optional.of(new InitialDelay(delay, left, false))));
+    step.setTimer(new GroupTimer.InitialRebalanceDelay(group.id()), delay);
   }
 
   /**
@@ -123,8 +124,8 @@ public final class ClassicRebalance {
    * that have not rejoined.
    */
   public void joinTimedOut(GroupStep step, ClassicGroup group) {
-    if (group.is(State.PREPARING) && group.gathering().isEmpty()) {
-      complete(step, group);
+    if (group.is(State.PREPARING) && group.initialDelay().isEmpty()) {
+      completeJoinPhase(step, group);
     }
   }
 
@@ -132,16 +133,17 @@ public final class ClassicRebalance {
    * Completes the join phase of a rebalance. The next generation consists of the members that have
    * rejoined and all static members; the rest are removed.
    */
-  private void complete(GroupStep step, ClassicGroup before) {
+  private void completeJoinPhase(GroupStep step, ClassicGroup before) {
     ClassicGroup group = before;
     for (ClassicMember member : before.members().values()) {
       if (!member.awaitsJoin()) {
-        step.history(group.id()).waitedFor(member.name());
+        step.history(group.id()).recordAwaitedMember(member.name());
       }
       if (!member.awaitsJoin() && !member.isStatic()) {
         step.history(group.id())
-            .memberChanged(group.generation(), late(GroupCause.REJOIN_TIMEOUT, before, member));
-        step.cancel(new GroupTimer.Session(group.id(), member.id()));
+            .memberChanged(
+                group.generation(), timeoutTrigger(GroupCause.REJOIN_TIMEOUT, before, member));
+        step.cancelTimer(new GroupTimer.Session(group.id(), member.id()));
         group = group.without(member.id());
       }
     }
@@ -149,23 +151,24 @@ public final class ClassicRebalance {
     if (led.isEmpty()) {
       // The group has only static members, and none has joined. It waits until one joins, or their
       // sessions end.
-      step.keep(group);
-      step.timer(new GroupTimer.Join(group.id()), group.rebalanceTimeoutMs());
+      step.updateInMemory(group);
+      step.setTimer(new GroupTimer.Join(group.id()), group.rebalanceTimeoutMs());
       return;
     }
-    step.cancel(new GroupTimer.Join(group.id()));
+    step.cancelTimer(new GroupTimer.Join(group.id()));
     group = led.get().nextGeneration(step.nowMs());
     if (group.is(State.EMPTY)) {
       step.store(group);
-      step.history(group.id()).stabilized(group.generation(), 0);
+      step.history(group.id()).recordRebalanceCompleted(group.generation(), 0);
     } else {
-      step.keep(announce(step, group));
-      step.timer(new GroupTimer.Sync(group.id()), group.rebalanceTimeoutMs());
+      step.updateInMemory(respondToWaitingJoins(step, group));
+      step.setTimer(new GroupTimer.Sync(group.id()), group.rebalanceTimeoutMs());
     }
   }
 
-  private static GroupTrigger late(GroupCause cause, ClassicGroup group, ClassicMember member) {
-    return GroupTrigger.of(cause, member.name()).after(group.rebalanceTimeoutMs());
+  private static GroupTrigger timeoutTrigger(
+      GroupCause cause, ClassicGroup group, ClassicMember member) {
+    return GroupTrigger.of(cause, member.name()).withDurationMs(group.rebalanceTimeoutMs());
   }
 
   /**
@@ -184,14 +187,14 @@ public final class ClassicRebalance {
         .map(member -> group.withLeader(member.id()));
   }
 
-  private static ClassicGroup announce(GroupStep step, ClassicGroup before) {
+  private static ClassicGroup respondToWaitingJoins(GroupStep step, ClassicGroup before) {
     ClassicGroup group = before;
     for (ClassicMember member : before.members().values()) {
       if (member.awaitsJoin()) {
-        step.respond(member.joinWaiter(), joined(before, member.id()));
+        step.respond(member.joinWaiter(), joinResponse(before, member.id()));
       }
-      ClassicMember joined = member.joined();
-      step.heard(group, joined);
+      ClassicMember joined = member.withJoinCompleted();
+      step.restartSessionTimer(group, joined);
       group = group.with(joined);
     }
     return group;
@@ -201,7 +204,7 @@ public final class ClassicRebalance {
    * Builds a member's successful JoinGroup response for the current generation. Only the leader's
    * response lists the members.
    */
-  static JoinGroupResponseData joined(ClassicGroup group, String memberId) {
+  static JoinGroupResponseData joinResponse(ClassicGroup group, String memberId) {
     JoinGroupResponseData response =
         new JoinGroupResponseData()
             .setMemberId(memberId)
@@ -227,8 +230,8 @@ public final class ClassicRebalance {
   void remove(GroupStep step, ClassicGroup group, ClassicMember member, GroupTrigger trigger) {
     step.refuseJoin(member, "", Errors.UNKNOWN_MEMBER_ID);
     step.refuseSync(member, Errors.UNKNOWN_MEMBER_ID);
-    step.cancel(new GroupTimer.Session(group.id(), member.id()));
-    changed(step, group.without(member.id()), trigger);
+    step.cancelTimer(new GroupTimer.Session(group.id(), member.id()));
+    onMembershipChanged(step, group.without(member.id()), trigger);
   }
 
   /**
@@ -250,7 +253,7 @@ public final class ClassicRebalance {
           step,
           group,
           member.get(),
-          member.get().isNew() ? silent : silent.after(member.get().sessionTimeoutMs()));
+          member.get().isNew() ? silent : silent.withDurationMs(member.get().sessionTimeoutMs()));
     }
   }
 
@@ -260,8 +263,8 @@ public final class ClassicRebalance {
    */
   void dropNewcomer(GroupStep step, ClassicGroup group, String memberId) {
     ClassicGroup left = group.withPendingJoin(group.pendingJoin().minus(memberId));
-    step.cancel(new GroupTimer.Session(group.id(), memberId));
-    step.keep(left);
+    step.cancelTimer(new GroupTimer.Session(group.id(), memberId));
+    step.updateInMemory(left);
     if (left.is(State.PREPARING)) {
       completeIfAllJoined(step, left);
     }
@@ -279,12 +282,13 @@ public final class ClassicRebalance {
     ClassicGroup group = before;
     List<GroupTrigger> removals = new ArrayList<>();
     for (String memberId : before.pendingSync()) {
-      step.cancel(new GroupTimer.Session(group.id(), memberId));
+      step.cancelTimer(new GroupTimer.Session(group.id(), memberId));
       group = group.without(memberId);
-      removals.add(late(GroupCause.SYNC_TIMEOUT, before, before.member(memberId).orElseThrow()));
+      removals.add(
+          timeoutTrigger(GroupCause.SYNC_TIMEOUT, before, before.member(memberId).orElseThrow()));
     }
     GroupTrigger last = removals.removeLast();
     removals.forEach(each -> step.history(before.id()).memberChanged(before.generation(), each));
-    begin(step, group, last);
+    startRebalance(step, group, last);
   }
 }

@@ -21,6 +21,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * A classic consumer's subscription, parsed from the protocol metadata of its JoinGroup request.
+ *
  * @param topics the names of the subscribed topics
  * @param owned the partitions that the consumer reports as its own
  */
@@ -50,12 +51,12 @@ record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
    * Parses a classic member's serialized assignment, and returns its partitions of existing topics.
    * Returns none if it cannot be parsed.
    */
-  static Set<PartitionId> assigned(Bytes assignment, ClusterImage image) {
+  static Set<PartitionId> parseAssignment(Bytes assignment, ClusterImage image) {
     if (assignment.size() == 0) {
       return Set.of();
     }
     try {
-      return ids(
+      return toPartitionIds(
           ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(assignment.array())).partitions(),
           image);
     } catch (SchemaException | BufferUnderflowException e) {
@@ -65,7 +66,8 @@ record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
   }
 
   /** Converts partitions from topic names to topic IDs, leaving out topics that do not exist. */
-  static Set<PartitionId> ids(Collection<TopicPartition> partitions, ClusterImage image) {
+  static Set<PartitionId> toPartitionIds(
+      Collection<TopicPartition> partitions, ClusterImage image) {
     Set<PartitionId> ids = new TreeSet<>();
     for (TopicPartition partition : partitions) {
       image
@@ -80,7 +82,7 @@ record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
    * Serializes partitions as a classic consumer assignment, in the format version that the member's
    * first protocol uses.
    */
-  static Bytes assignment(
+  static Bytes serializeAssignment(
       Collection<PartitionId> partitions, List<Protocol> protocols, ClusterImage image) {
     List<TopicPartition> named = new ArrayList<>();
     for (PartitionId each : partitions) {

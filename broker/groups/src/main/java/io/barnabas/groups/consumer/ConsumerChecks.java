@@ -22,29 +22,32 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerChecks {
 
   private static final int FIRST_WITH_OWN_IDS = 1;
-  private static final int NOT_SAID = -1;
+  private static final int NOT_SET = -1;
 
   private ConsumerChecks() {}
 
   /**
    * Validates the fields of a ConsumerGroupHeartbeat request, without regard to the group's state.
+   *
    * @throws org.apache.kafka.common.errors.ApiException with a message for the client, if the
-   * request is invalid
+   *     request is invalid
    */
   static void check(
       ConsumerGroupHeartbeatRequestData request, int version, List<String> assignors) {
     int epoch = request.memberEpoch();
-    if (version >= FIRST_WITH_OWN_IDS || epoch > EpochMember.JOINS || epoch == EpochMember.LEAVES) {
-      notEmpty(request.memberId(), "MemberId");
+    if (version >= FIRST_WITH_OWN_IDS
+        || epoch > EpochMember.JOIN_EPOCH
+        || epoch == EpochMember.LEAVE_EPOCH) {
+      requireNotBlank(request.memberId(), "MemberId");
     }
-    notEmpty(request.groupId(), "GroupId");
-    notEmpty(request.instanceId(), "InstanceId");
-    notEmpty(request.rackId(), "RackId");
-    if (epoch == EpochMember.JOINS) {
+    requireNotBlank(request.groupId(), "GroupId");
+    requireNotBlank(request.instanceId(), "InstanceId");
+    requireNotBlank(request.rackId(), "RackId");
+    if (epoch == EpochMember.JOIN_EPOCH) {
       checkJoin(request);
-    } else if (epoch == EpochMember.AWAY && request.instanceId() == null) {
+    } else if (epoch == EpochMember.STATIC_LEAVE_EPOCH && request.instanceId() == null) {
       throw new InvalidRequestException("InstanceId can't be null.");
-    } else if (epoch < EpochMember.AWAY) {
+    } else if (epoch < EpochMember.STATIC_LEAVE_EPOCH) {
       throw new InvalidRequestException("MemberEpoch is invalid.");
     }
     String assignor = request.serverAssignor();
@@ -57,7 +60,7 @@ final class ConsumerChecks {
   }
 
   private static void checkJoin(ConsumerGroupHeartbeatRequestData request) {
-    if (request.rebalanceTimeoutMs() == NOT_SAID) {
+    if (request.rebalanceTimeoutMs() == NOT_SET) {
       throw new InvalidRequestException("RebalanceTimeoutMs must be provided in first request.");
     }
     if (request.topicPartitions() == null || !request.topicPartitions().isEmpty()) {
@@ -72,7 +75,7 @@ final class ConsumerChecks {
     }
   }
 
-  private static void notEmpty(@Nullable String value, String name) {
+  private static void requireNotBlank(@Nullable String value, String name) {
     if (value != null && value.isBlank()) {
       throw new InvalidRequestException(name + " can't be empty.");
     }
@@ -86,8 +89,8 @@ final class ConsumerChecks {
    * Returns whether a heartbeat is a full request, with all optional fields set. A member sends one
    * when it may have missed a response.
    */
-  static boolean saysAll(ConsumerGroupHeartbeatRequestData request) {
-    return request.rebalanceTimeoutMs() != NOT_SAID
+  static boolean isFullRequest(ConsumerGroupHeartbeatRequestData request) {
+    return request.rebalanceTimeoutMs() != NOT_SET
         && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
         && request.topicPartitions() != null;
   }
@@ -96,19 +99,19 @@ final class ConsumerChecks {
    * Returns the partitions that a heartbeat reports as owned, limited to those that the member is
    * assigned or is revoking. The result is empty if the heartbeat does not report partitions.
    */
-  static Optional<Set<PartitionId>> owned(
+  static Optional<Set<PartitionId>> ownedHeldPartitions(
       ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
     if (request.topicPartitions() == null) {
       return Optional.empty();
     }
     // Other partitions are not kept: a client could send any number of them.
     return Optional.of(
-        said(request)
+        reportedPartitions(request)
             .filter(member.current()::holds)
             .collect(Collectors.toCollection(TreeSet::new)));
   }
 
-  private static Stream<PartitionId> said(ConsumerGroupHeartbeatRequestData request) {
+  private static Stream<PartitionId> reportedPartitions(ConsumerGroupHeartbeatRequestData request) {
     return request.topicPartitions().stream()
         .flatMap(
             topic -> topic.partitions().stream().map(n -> new PartitionId(topic.topicId(), n)));
@@ -116,7 +119,7 @@ final class ConsumerChecks {
 
   static void checkEpoch(ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
     int said = request.memberEpoch();
-    if (said == EpochMember.JOINS || said == member.epoch()) {
+    if (said == EpochMember.JOIN_EPOCH || said == member.epoch()) {
       return;
     }
     if (said > member.epoch()) {
@@ -127,7 +130,8 @@ final class ConsumerChecks {
     boolean missedOne =
         said == member.current().previousEpoch()
             && request.topicPartitions() != null
-            && said(request).allMatch(each -> member.current().assigned().containsKey(each));
+            && reportedPartitions(request)
+                .allMatch(each -> member.current().assigned().containsKey(each));
     if (!missedOne) {
       throw fenced("smaller", said, member.epoch());
     }
@@ -148,10 +152,12 @@ final class ConsumerChecks {
   /**
    * Returns the static member with the given instance ID, after checking that it has the given
    * member ID.
+   *
    * @throws UnknownMemberIdException if the group has no such instance ID
    * @throws FencedInstanceIdException if another member has the instance ID now
    */
-  static ConsumerMember known(ConsumerGroup group, String instanceId, String memberId) {
+  static ConsumerMember requireStaticMember(
+      ConsumerGroup group, String instanceId, String memberId) {
     ConsumerMember member =
         group
             .staticMember(instanceId)

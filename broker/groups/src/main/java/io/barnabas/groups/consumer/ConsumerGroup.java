@@ -1,7 +1,7 @@
 package io.barnabas.groups.consumer;
 
+import static io.barnabas.groups.state.GroupBytes.groupOrMemberBytes;
 import static io.barnabas.groups.state.GroupBytes.ofAssignment;
-import static io.barnabas.groups.state.GroupBytes.ofOwner;
 import static io.barnabas.groups.state.GroupBytes.ofProtocols;
 import static io.barnabas.groups.state.GroupBytes.ofTargets;
 import static io.barnabas.groups.state.GroupBytes.ofText;
@@ -29,10 +29,11 @@ import org.pcollections.PMap;
 /**
  * The immutable state of a group of the consumer protocol (KIP-848), in which the coordinator
  * assigns partitions.
+ *
  * @param metadataHash the hash of the subscribed topics' metadata at the current group epoch
  * @param regexes the topics matched by each of the members' regular expressions
  * @param seenImage the metadata image with which the subscriptions were last resolved; kept only in
- * memory, and lost when the coordinator changes
+ *     memory, and lost when the coordinator changes
  */
 public record ConsumerGroup(
     String id,
@@ -48,6 +49,7 @@ public record ConsumerGroup(
 
   /**
    * The topic names that a subscription's regular expression matches.
+   *
    * @param version the version of the metadata image that was searched
    * @param resolvedMs the wall-clock time of the search
    */
@@ -84,7 +86,8 @@ public record ConsumerGroup(
     }
     for (ConsumerMember member : members().values()) {
       MemberMetadata sent = member.metadata();
-      bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.clientId());
+      bytes +=
+          groupOrMemberBytes(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.clientId());
       bytes += ofText(sent.rackId()) + ofText(sent.regex()) + ofTexts(sent.topics());
       bytes += sent.classic().map(classic -> ofProtocols(classic.protocols())).orElse(0L);
       // Counted twice, because each partition is also in the member's last report of owned
@@ -98,6 +101,7 @@ public record ConsumerGroup(
    * Returns a function that gives each partition's error for a member's offset commit, or NONE. A
    * member behind the newest assignment may commit only partitions that it has held since the epoch
    * in its request, because other partitions of the group's topics may have a new owner.
+   *
    * <p>That applies even if the request has the member's current epoch, which does not change while
    * the member revokes partitions. Kafka accepts such a commit, which then overwrites the new
    * owner's offset.
@@ -119,7 +123,7 @@ public record ConsumerGroup(
     Set<String> topics = topics();
     return it -> {
       Optional<Integer> since =
-          member.current().since(new PartitionId(it.topicId(), it.partition()));
+          member.current().assignmentEpochOf(new PartitionId(it.topicId(), it.partition()));
       boolean isAllowed =
           since.isPresent() ? since.get() <= named : isPresent && !topics.contains(it.topic());
       return isAllowed ? Errors.NONE : refusal;
@@ -151,9 +155,9 @@ public record ConsumerGroup(
    * Returns whether this coordinator has matched the regular expression against all topic names,
    * with no change of the ACLs since.
    */
-  boolean isCompared(String regex, ClusterImage now) {
+  boolean isRegexResolved(String regex, ClusterImage now) {
     return regexes.containsKey(regex)
-        && seenImage.filter(last -> last.isComparedWith(regex, now)).isPresent();
+        && seenImage.filter(last -> last.isRegexResolved(regex, now)).isPresent();
   }
 
   /**
@@ -172,7 +176,7 @@ public record ConsumerGroup(
   }
 
   /** Whether some member subscribes by this regular expression. */
-  boolean uses(String regex) {
+  boolean hasMemberWithRegex(String regex) {
     return members().values().stream()
         .anyMatch(member -> member.metadata().regex().equals(Optional.of(regex)));
   }
@@ -194,7 +198,7 @@ public record ConsumerGroup(
    * Returns the newer of the given metadata image and the one that the group last used. A command
    * can carry an older image than its predecessor.
    */
-  ClusterImage newest(ClusterImage image) {
+  ClusterImage newerImage(ClusterImage image) {
     return seenImage
         .map(SeenImage::image)
         .filter(seen -> seen.version() > image.version())

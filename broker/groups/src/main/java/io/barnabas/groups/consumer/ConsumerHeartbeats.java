@@ -45,7 +45,7 @@ public final class ConsumerHeartbeats {
       GroupStep step, GroupCommand.ConsumerHeartbeat command) {
     ConsumerGroupHeartbeatRequestData request = command.request();
     ConsumerChecks.check(request, command.version(), limits.assignors());
-    return request.memberEpoch() < EpochMember.JOINS
+    return request.memberEpoch() < EpochMember.JOIN_EPOCH
         ? leave(step, request)
         : heartbeat(step, command);
   }
@@ -61,15 +61,16 @@ public final class ConsumerHeartbeats {
 
   private ConsumerGroupHeartbeatResponseData leave(
       GroupStep step, ConsumerGroupHeartbeatRequestData request) {
-    ConsumerGroup group = members.group(step, request.groupId(), false, _ -> Optional.empty());
+    ConsumerGroup group =
+        members.findOrCreateGroup(step, request.groupId(), false, _ -> Optional.empty());
     ConsumerMember member =
         request.instanceId() == null
             ? group
                 .member(request.memberId())
                 .orElseThrow(() -> ConsumerChecks.unknown(group.id(), request.memberId()))
-            : ConsumerChecks.known(group, request.instanceId(), request.memberId());
-    if (request.memberEpoch() == EpochMember.AWAY) {
-      members.away(step, group, member);
+            : ConsumerChecks.requireStaticMember(group, request.instanceId(), request.memberId());
+    if (request.memberEpoch() == EpochMember.STATIC_LEAVE_EPOCH) {
+      members.markTemporarilyLeft(step, group, member);
     } else {
       members.remove(step, group, member, GroupCause.MEMBER_LEFT);
     }
@@ -84,15 +85,16 @@ public final class ConsumerHeartbeats {
   private ConsumerGroupHeartbeatResponseData heartbeat(
       GroupStep step, GroupCommand.ConsumerHeartbeat command) {
     ConsumerGroupHeartbeatRequestData request = command.request();
-    boolean joins = request.memberEpoch() == EpochMember.JOINS;
+    boolean joins = request.memberEpoch() == EpochMember.JOIN_EPOCH;
     String memberId = request.memberId().isEmpty() ? command.uniquePart() : request.memberId();
     ConsumerGroup group =
-        members.group(step, request.groupId(), joins, it -> upgraded(step, it, command.image()));
-    ClusterImage image = group.newest(command.image());
+        members.findOrCreateGroup(
+            step, request.groupId(), joins, it -> upgradeIfAllowed(step, it, command.image()));
+    ClusterImage image = group.newerImage(command.image());
     if (!group.members().containsKey(memberId)
         && joins
         && group.members().size() >= limits.maxSize()
-        && !replaces(group, request)) {
+        && !replacesStaticMember(group, request)) {
       throw new GroupMaxSizeReachedException(
           "The consumer group has reached its maximum capacity of %s members."
               .formatted(limits.maxSize()));
@@ -100,26 +102,29 @@ public final class ConsumerHeartbeats {
     ConsumerMembership.Found found = members.find(step, group, request, memberId);
     ConsumerMember before = found.member();
     ConsumerMember said = before.with(merged(before.metadata(), request, command.client()));
-    ConsumerMembership.Seen seen =
-        new ConsumerMembership.Seen(
+    ConsumerMembership.MetadataView seen =
+        new ConsumerMembership.MetadataView(
             image,
             image.topicIds() == command.image().topicIds() ? command.matches() : Optional.empty(),
             command.isVisible());
     group = members.update(step, found.group(), before, said, seen, null);
     ConsumerSettings settings = ConsumerSettings.of(image, group.id(), limits);
-    group = members.retarget(step, group, settings, image);
+    group = members.updateTargetAssignment(step, group, settings, image);
     OwnedPartitions ownedPartitions =
         joins
             ? OwnedPartitions.only(Set.of())
             : before
                 .ownedPartitions()
-                .then(ConsumerChecks.owned(before, request), ConsumerChecks.saysAll(request));
+                .afterHeartbeat(
+                    ConsumerChecks.ownedHeldPartitions(before, request),
+                    ConsumerChecks.isFullRequest(request));
     ConsumerMember after = members.reconcile(step, group, memberId, ownedPartitions, image);
-    step.timer(new GroupTimer.Session(group.id(), memberId), settings.sessionTimeoutMs());
+    step.setTimer(new GroupTimer.Session(group.id(), memberId), settings.sessionTimeoutMs());
     return toResponse(before, after, request, settings);
   }
 
-  private static boolean replaces(ConsumerGroup group, ConsumerGroupHeartbeatRequestData request) {
+  private static boolean replacesStaticMember(
+      ConsumerGroup group, ConsumerGroupHeartbeatRequestData request) {
     return request.instanceId() != null && group.staticMember(request.instanceId()).isPresent();
   }
 
@@ -158,7 +163,8 @@ public final class ConsumerHeartbeats {
             .setMemberEpoch(after.epoch())
             .setHeartbeatIntervalMs(settings.heartbeatIntervalMs());
     // A member that sends all its fields may have missed a response.
-    boolean saysAll = request.memberEpoch() == EpochMember.JOINS || ConsumerChecks.saysAll(request);
+    boolean saysAll =
+        request.memberEpoch() == EpochMember.JOIN_EPOCH || ConsumerChecks.isFullRequest(request);
     boolean changed =
         !after.current().assigned().keySet().equals(before.current().assigned().keySet());
     return saysAll || changed
@@ -182,16 +188,17 @@ public final class ConsumerHeartbeats {
   /**
    * Converts a classic group to a consumer group when the first member of the consumer protocol
    * joins. The existing members keep their partitions and continue with the classic protocol.
+   *
    * @return empty if the migration policy, the group's size or its members' protocols forbid the
-   * upgrade
+   *     upgrade
    */
-  private Optional<ConsumerGroup> upgraded(
+  private Optional<ConsumerGroup> upgradeIfAllowed(
       GroupStep step, ClassicGroup classic, ClusterImage image) {
     boolean allAreConsumers =
         classic.isConsumerGroup()
             && classic.members().values().stream()
                 .allMatch(member -> ClassicSubscription.of(member.protocols()).isPresent());
-    if (!limits.migration().isUp()
+    if (!limits.migration().allowsUpgrade()
         || !allAreConsumers
         || classic.members().size() > limits.maxSize()) {
       return Optional.empty();
@@ -200,15 +207,17 @@ public final class ConsumerHeartbeats {
   }
 
   private ConsumerGroup upgrade(GroupStep step, ClassicGroup classic, ClusterImage image) {
-    step.forget(classic.id());
+    step.delete(classic.id());
     int epoch = classic.generation();
-    ConsumerGroup group = ConsumerGroup.empty(classic.id()).inEpoch(epoch).assigned(epoch, 0);
+    ConsumerGroup group =
+        ConsumerGroup.empty(classic.id()).withEpoch(epoch).withAssignmentEpoch(epoch, 0);
     Set<PartitionId> taken = new HashSet<>();
     for (ClassicMember member : classic.members().values()) {
       step.refuseJoin(member, member.id(), Errors.REBALANCE_IN_PROGRESS);
       step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
       SortedMap<PartitionId, Integer> assigned = new TreeMap<>();
-      for (PartitionId partition : ClassicSubscription.assigned(member.assignment(), image)) {
+      for (PartitionId partition :
+          ClassicSubscription.parseAssignment(member.assignment(), image)) {
         if (taken.add(partition)) {
           assigned.put(partition, epoch);
         }
@@ -219,11 +228,11 @@ public final class ConsumerHeartbeats {
               metadata(member),
               new CurrentAssignment<>(epoch, epoch, State.STABLE, assigned, new TreeMap<>()));
       group = members.add(step, group, as, assigned.keySet());
-      step.timer(new GroupTimer.Session(group.id(), as.id()), member.sessionTimeoutMs());
+      step.setTimer(new GroupTimer.Session(group.id(), as.id()), member.sessionTimeoutMs());
     }
     group = group.withHash(ConsumerTargets.hash(group.topics(), image));
-    group = step.write(group, ConsumerRecords.FORMAT.epoch(group));
-    return step.write(group, ConsumerRecords.FORMAT.targetEpoch(group));
+    group = step.write(group, ConsumerRecords.FORMAT.groupEpochRecord(group));
+    return step.write(group, ConsumerRecords.FORMAT.assignmentEpochRecord(group));
   }
 
   private static MemberMetadata metadata(ClassicMember member) {

@@ -56,11 +56,11 @@ public record ConsumerLimits(
       this.down = down;
     }
 
-    boolean isUp() {
+    boolean allowsUpgrade() {
       return up;
     }
 
-    boolean isDown() {
+    boolean allowsDowngrade() {
       return down;
     }
   }

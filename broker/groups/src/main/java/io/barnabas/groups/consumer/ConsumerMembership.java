@@ -42,6 +42,7 @@ public final class ConsumerMembership
 
   /**
    * The result of looking up the member that sent a heartbeat.
+   *
    * @param group the group, changed if a static member was replaced
    * @param member an existing member, or a new one that is not in the group yet
    */
@@ -49,12 +50,14 @@ public final class ConsumerMembership
 
   /**
    * The cluster metadata with which one heartbeat is processed.
+   *
    * @param matches the topics that the member's regular expression matches in the image, if they
-   * were searched in advance
+   *     were searched in advance
    * @param isVisible tests whether the ACLs let the member subscribe to a topic by regular
-   * expression
+   *     expression
    */
-  record Seen(ClusterImage image, Optional<RegexMatches> matches, Predicate<String> isVisible) {}
+  record MetadataView(
+      ClusterImage image, Optional<RegexMatches> matches, Predicate<String> isVisible) {}
 
   @Override
   protected ToIntFunction<ConsumerMember> sessionTimeoutsMs(
@@ -67,25 +70,26 @@ public final class ConsumerMembership
   /**
    * Looks up the member that sent a heartbeat and checks its epoch, or creates a member if the
    * heartbeat is a join.
+   *
    * @throws org.apache.kafka.common.errors.ApiException if the member is unknown or fenced, or its
-   * instance ID is in use
+   *     instance ID is in use
    */
   Found find(
       GroupStep step,
       ConsumerGroup group,
       ConsumerGroupHeartbeatRequestData request,
       String memberId) {
-    boolean joins = request.memberEpoch() == EpochMember.JOINS;
+    boolean joins = request.memberEpoch() == EpochMember.JOIN_EPOCH;
     String instanceId = request.instanceId();
     if (instanceId != null && !joins) {
-      ConsumerMember member = ConsumerChecks.known(group, instanceId, memberId);
+      ConsumerMember member = ConsumerChecks.requireStaticMember(group, instanceId, memberId);
       ConsumerChecks.checkEpoch(member, request);
       return new Found(group, member);
     }
     Optional<ConsumerMember> released =
         instanceId == null ? Optional.empty() : group.staticMember(instanceId);
     if (released.isPresent()) {
-      return comesBack(step, group, released.get(), instanceId, memberId);
+      return rejoinStaticMember(step, group, released.get(), instanceId, memberId);
     }
     Optional<ConsumerMember> known = group.member(memberId);
     if (known.isEmpty() && !joins) {
@@ -95,31 +99,34 @@ public final class ConsumerMembership
     return new Found(group, known.orElseGet(() -> ConsumerMember.named(memberId)));
   }
 
-  private Found comesBack(
+  private Found rejoinStaticMember(
       GroupStep step,
       ConsumerGroup group,
       ConsumerMember member,
       String instanceId,
       String memberId) {
     boolean isHimself = member.id().equals(memberId);
-    if (!isHimself && !member.isClassic() && member.epoch() != EpochMember.AWAY) {
+    if (!isHimself && !member.isClassic() && member.epoch() != EpochMember.STATIC_LEAVE_EPOCH) {
       throw new UnreleasedInstanceIdException(
           ("Static member %s with instance id %s cannot join the group because the instance id is"
                   + " owned by %s member.")
               .formatted(memberId, instanceId, member.id()));
     }
-    if (isHimself && member.epoch() != EpochMember.AWAY) {
+    if (isHimself && member.epoch() != EpochMember.STATIC_LEAVE_EPOCH) {
       return new Found(group, member);
     }
-    ConsumerGroup replaced = replace(step, group, member, memberId);
+    ConsumerGroup replaced = replaceStaticMember(step, group, member, memberId);
     return new Found(replaced, replaced.member(memberId).orElseThrow());
   }
 
   /**
    * Marks a static member as temporarily gone. It keeps its partitions until its session expires.
    */
-  void away(GroupStep step, ConsumerGroup group, ConsumerMember member) {
-    move(step, group, member.with(member.current().stopped(EpochMember.AWAY, member.epoch())));
+  void markTemporarilyLeft(GroupStep step, ConsumerGroup group, ConsumerMember member) {
+    storeCurrentAssignment(
+        step,
+        group,
+        member.with(member.current().stopped(EpochMember.STATIC_LEAVE_EPOCH, member.epoch())));
   }
 
   @Override
@@ -127,7 +134,7 @@ public final class ConsumerMembership
       GroupStep step, ConsumerGroup before, GroupTrigger trigger) {
     if (downgrade.isDue(before)) {
       step.history(before.id()).memberChanged(before.epoch(), trigger);
-      downgrade.carryOut(step, before);
+      downgrade.downgradeToClassic(step, before);
       return Optional.empty();
     }
     ConsumerGroup group = RegexTopics.forgetUnused(step, before);
@@ -141,6 +148,7 @@ public final class ConsumerMembership
   /**
    * Stores a member's metadata, and begins a new group epoch if the member is new, or its
    * subscription or the subscribed topics have changed.
+   *
    * @param clientReason the reason in a classic member's JoinGroup request, or null
    */
   ConsumerGroup update(
@@ -148,20 +156,21 @@ public final class ConsumerMembership
       ConsumerGroup before,
       ConsumerMember was,
       ConsumerMember sent,
-      Seen seen,
+      MetadataView seen,
       @Nullable String clientReason) {
     ClusterImage image = seen.image();
     ConsumerGroup group = before;
     boolean isNew = !group.members().containsKey(sent.id());
     if (isNew || !was.metadata().equals(sent.metadata())) {
       group = group.with(sent);
-      group = step.write(group, records().member(group.id(), sent));
+      group = step.write(group, records().memberMetadataRecord(group.id(), sent));
     }
     boolean isByMember = isNew || !was.metadata().subscribesLike(sent.metadata());
     boolean changed = isByMember;
-    boolean topicsMayDiffer = changed || isUnseen(group, image) || seen.matches().isPresent();
+    boolean topicsMayDiffer =
+        changed || hasMetadataChanged(group, image) || seen.matches().isPresent();
     if (topicsMayDiffer) {
-      SeenImage seenImage = SeenImage.at(image, RegexTopics.compared(group, seen));
+      SeenImage seenImage = SeenImage.at(image, RegexTopics.fullyMatchedRegexes(group, seen));
       ConsumerGroup resolved = regexes.resolve(step, group, seen);
       changed |= !sameTopics(group, resolved);
       group = resolved.with(seenImage);
@@ -177,13 +186,16 @@ public final class ConsumerMembership
       group = beginEpoch(step, group.withHash(hash), trigger);
     }
     if (topicsMayDiffer) {
-      step.keep(group);
+      step.updateInMemory(group);
     }
     return group;
   }
 
-  private static boolean isUnseen(ConsumerGroup group, ClusterImage image) {
-    return group.seenImage().map(seenImage -> !seenImage.isStill(image)).orElse(true);
+  private static boolean hasMetadataChanged(ConsumerGroup group, ClusterImage image) {
+    return group
+        .seenImage()
+        .map(seenImage -> !seenImage.hasSameTopicsAndBrokers(image))
+        .orElse(true);
   }
 
   private static boolean sameTopics(ConsumerGroup before, ConsumerGroup after) {
@@ -200,17 +212,19 @@ public final class ConsumerMembership
    * Recomputes the group's target assignment if it is outdated and the assignment interval has
    * passed.
    */
-  ConsumerGroup retarget(
+  ConsumerGroup updateTargetAssignment(
       GroupStep step, ConsumerGroup group, ConsumerSettings settings, ClusterImage image) {
-    boolean waits = leftMs(step, group.core().assignedMs(), settings.assignmentIntervalMs()) > 0;
+    boolean waits =
+        remainingWaitMs(step, group.core().assignedMs(), settings.assignmentIntervalMs()) > 0;
     return group.needsTargets() && !waits
-        ? assign(step, group, targets.compute(group, image), step.nowMs())
+        ? storeTargetAssignment(step, group, targets.compute(group, image), step.nowMs())
         : group;
   }
 
   /**
    * Advances a member's current assignment as far as possible towards its target assignment, and
    * returns the updated member.
+   *
    * @param ownedPartitions the partitions that the member has reported as owned
    */
   ConsumerMember reconcile(
@@ -222,17 +236,19 @@ public final class ConsumerMembership
     ConsumerMember member = group.member(memberId).orElseThrow().with(ownedPartitions);
     Set<String> names = group.topicsOf(member);
     CurrentAssignment<PartitionId> next =
-        new Reconciliation(group, member, partition -> reads(names, partition, image)).next();
+        new Reconciliation(group, member, partition -> isSubscribed(names, partition, image))
+            .next();
     if (next.equals(member.current())) {
-      step.keep(group.with(member));
+      step.updateInMemory(group.with(member));
       return member;
     }
-    ConsumerMember moved = member.with(next).with(ownedPartitions.unheard());
-    move(step, group, moved);
+    ConsumerMember moved = member.with(next).with(ownedPartitions.afterAssignmentChange());
+    storeCurrentAssignment(step, group, moved);
     return moved;
   }
 
-  private static boolean reads(Set<String> names, PartitionId partition, ClusterImage image) {
+  private static boolean isSubscribed(
+      Set<String> names, PartitionId partition, ClusterImage image) {
     return image
         .topicById(partition.topic())
         .map(TopicImage::name)

@@ -45,7 +45,7 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
 
   @Override
   protected void writeEpoch(FieldWriter out, ConsumerGroup group) {
-    taggedUnlessZero(out, group.metadataHash());
+    writeTagUnlessZero(out, group.metadataHash());
   }
 
   @Override
@@ -122,12 +122,12 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
         out -> strings(out, it.topics()).int64(it.version()).int64(it.resolvedMs()).varint(0));
   }
 
-  static CoordinatorRecord regexGone(String group, String regex) {
+  static CoordinatorRecord regexTombstone(String group, String regex) {
     return tombstone(KEYS.own(), group, regex);
   }
 
   @Override
-  protected ConsumerGroup replayOwn(
+  protected ConsumerGroup replayTypeSpecificRecord(
       ConsumerGroup group, FieldReader key, Optional<ByteBuffer> value) {
     String regex = key.string();
     return group.withRegexes(
@@ -140,7 +140,8 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
 
   List<CoordinatorRecord> tombstones(ConsumerGroup group) {
     List<CoordinatorRecord> records = new ArrayList<>();
-    new TreeSet<>(group.regexes().keySet()).forEach(it -> records.add(regexGone(group.id(), it)));
+    new TreeSet<>(group.regexes().keySet())
+        .forEach(it -> records.add(regexTombstone(group.id(), it)));
     group.core().targets().keySet().stream()
         .filter(member -> !group.members().containsKey(member))
         .sorted()

@@ -8,6 +8,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * The settings in effect for one consumer group: its own, clamped to the broker's bounds, or else
  * the broker's. The broker's timeouts also apply if clamping leaves the session timeout no longer
  * than the heartbeat interval.
+ *
  * @param sessionTimeoutMs how long a member may go without a heartbeat
  * @param heartbeatIntervalMs how often a member should send a heartbeat
  * @param assignmentIntervalMs the minimum time between two target assignments
@@ -25,17 +26,17 @@ record ConsumerSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assig
     Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.GROUP, group));
     int sessionMs =
         Math.clamp(
-            number(own, "consumer.session.timeout.ms", limits.sessionTimeoutMs()),
+            intSetting(own, "consumer.session.timeout.ms", limits.sessionTimeoutMs()),
             limits.minSessionTimeoutMs(),
             limits.maxSessionTimeoutMs());
     int heartbeatMs =
         Math.clamp(
-            number(own, "consumer.heartbeat.interval.ms", limits.heartbeatIntervalMs()),
+            intSetting(own, "consumer.heartbeat.interval.ms", limits.heartbeatIntervalMs()),
             limits.minHeartbeatIntervalMs(),
             limits.maxHeartbeatIntervalMs());
     // Only this setting can be changed while brokers run, and only for all brokers alike.
     int assignmentMs =
-        number(
+        intSetting(
             image.configsOf(new ConfigResource(ConfigResource.Type.BROKER, "")),
             "group." + ASSIGNMENT_INTERVAL,
             limits.assignmentIntervalMs());
@@ -43,14 +44,15 @@ record ConsumerSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assig
     return new ConsumerSettings(
         fit ? sessionMs : limits.sessionTimeoutMs(),
         fit ? heartbeatMs : limits.heartbeatIntervalMs(),
-        Math.clamp(number(own, ASSIGNMENT_INTERVAL, assignmentMs), 0, MAX_ASSIGNMENT_INTERVAL_MS));
+        Math.clamp(
+            intSetting(own, ASSIGNMENT_INTERVAL, assignmentMs), 0, MAX_ASSIGNMENT_INTERVAL_MS));
   }
 
   /**
    * Returns the integer value of a setting, or the default if it is not set. Values were validated
    * when they were stored.
    */
-  private static int number(Map<String, String> own, String name, int otherwise) {
+  private static int intSetting(Map<String, String> own, String name, int otherwise) {
     String value = own.get(name);
     return value == null ? otherwise : Integer.parseInt(value.trim());
   }

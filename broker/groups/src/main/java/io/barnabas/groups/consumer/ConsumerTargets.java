@@ -83,13 +83,13 @@ final class ConsumerTargets {
       TopicImage topic = image.topicByName(name).orElse(null);
       if (topic != null) {
         any = true;
-        describe(topic, image, seen);
+        writeHashInput(topic, image, seen);
       }
     }
     return any ? seen.hash() : 0;
   }
 
-  private static void describe(TopicImage topic, ClusterImage image, FieldWriter seen) {
+  private static void writeHashInput(TopicImage topic, ClusterImage image, FieldWriter seen) {
     seen.compactString(topic.name()).uuid(topic.id()).int32(topic.partitions().size());
     for (Map.Entry<Integer, PartitionImage> partition :
         new TreeMap<>(topic.partitions()).entrySet()) {

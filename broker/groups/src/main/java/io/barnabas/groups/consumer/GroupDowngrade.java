@@ -35,7 +35,7 @@ public final class GroupDowngrade {
    * a metadata image, because classic assignments need topic names.
    */
   public boolean isDue(ConsumerGroup group) {
-    return consumers.migration().isDown()
+    return consumers.migration().allowsDowngrade()
         && group.seenImage().isPresent()
         && !group.members().isEmpty()
         && group.members().size() <= limits.maxSize()
@@ -43,15 +43,15 @@ public final class GroupDowngrade {
   }
 
   /** Converts the consumer group to a classic group, and starts a rebalance. */
-  public void carryOut(GroupStep step, ConsumerGroup group) {
+  public void downgradeToClassic(GroupStep step, ConsumerGroup group) {
     ClassicGroup classic = classic(step, group);
-    step.forget(group.id());
+    step.delete(group.id());
     step.store(classic);
     for (ClassicMember member : classic.members().values()) {
       step.cancelDeadlines(group.id(), member.id());
-      step.heard(classic, member);
+      step.restartSessionTimer(classic, member);
     }
-    rebalance.begin(step, classic, GroupTrigger.of(GroupCause.PROTOCOL_CHANGED));
+    rebalance.startRebalance(step, classic, GroupTrigger.of(GroupCause.PROTOCOL_CHANGED));
   }
 
   private static ClassicGroup classic(GroupStep step, ConsumerGroup group) {
@@ -82,7 +82,7 @@ public final class GroupDowngrade {
         group
             .seenImage()
             .map(seenImage ->
-                ClassicSubscription.assignment(
+                ClassicSubscription.serializeAssignment(
                     member.current().assigned().keySet(), classic.protocols(), seenImage.image()))
             .orElse(Bytes.EMPTY);
     return new ClassicMember(

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 
 /**
  * The metadata that a member of a consumer group sends about itself.
+ *
  * @param instanceId the group instance ID, if the member is static
  * @param clientHost the client's address as Kafka shows it: {@code /10.0.0.1}
  * @param topics the topics that the member subscribes to by name

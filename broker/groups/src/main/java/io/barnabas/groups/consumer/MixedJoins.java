@@ -46,7 +46,7 @@ public final class MixedJoins {
     boolean isNewcomer = request.memberId().isEmpty();
     String prefix = instanceId.orElse(command.client().id());
     String id = isNewcomer ? prefix + "-" + command.uniquePart() : request.memberId();
-    if (isNewcomer && instanceId.isEmpty() && command.needsKnownId()) {
+    if (isNewcomer && instanceId.isEmpty() && command.requiresKnownMemberId()) {
       step.respond(waiter, GroupStep.refusedJoin(id, Errors.MEMBER_ID_REQUIRED));
       return;
     }
@@ -56,7 +56,7 @@ public final class MixedJoins {
         step.respond(waiter, GroupStep.refusedJoin(id, Errors.FENCED_INSTANCE_ID));
         return;
       }
-      ConsumerGroup replaced = members.replace(step, group, sameInstance.get(), id);
+      ConsumerGroup replaced = members.replaceStaticMember(step, group, sameInstance.get(), id);
       join(step, replaced, replaced.member(id).orElseThrow(), command, waiter);
       return;
     } else if (instanceId.isPresent() && !isNewcomer && sameInstance.isEmpty()) {
@@ -90,7 +90,7 @@ public final class MixedJoins {
     boolean fits =
         request.protocolType().equals(ConsumerGroup.TYPE)
             && ClassicSubscription.of(protocols).isPresent()
-            && haveCommonOnes(group, request.memberId(), protocols);
+            && hasCommonProtocol(group, request.memberId(), protocols);
     return fits ? Errors.NONE : Errors.INCONSISTENT_GROUP_PROTOCOL;
   }
 
@@ -98,7 +98,7 @@ public final class MixedJoins {
    * Returns whether the joining member has a protocol in common with all other classic members.
    * They need one in case the group is downgraded to a classic group.
    */
-  private static boolean haveCommonOnes(
+  private static boolean hasCommonProtocol(
       ConsumerGroup group, String memberId, List<Protocol> protocols) {
     Set<String> common = new HashSet<>();
     protocols.forEach(each -> common.add(each.name()));
@@ -121,25 +121,27 @@ public final class MixedJoins {
       GroupCommand.Join command,
       long waiter) {
     JoinGroupRequestData request = command.request();
-    ClusterImage image = before.newest(command.image());
+    ClusterImage image = before.newerImage(command.image());
     List<Protocol> protocols = protocols(request);
     ClassicSubscription subscription = ClassicSubscription.of(protocols).orElseThrow();
     ConsumerMember says = was.with(metadata(request, command.client(), protocols, subscription));
     // A classic member resolves patterns itself, so its ACLs must not filter the topics of other
     // members' regular expressions.
-    ConsumerMembership.Seen seen =
-        new ConsumerMembership.Seen(image, Optional.empty(), topic -> true);
+    ConsumerMembership.MetadataView seen =
+        new ConsumerMembership.MetadataView(image, Optional.empty(), topic -> true);
     ConsumerGroup group = members.update(step, before, was, says, seen, request.reason());
-    group = members.retarget(step, group, ConsumerSettings.of(image, group.id(), consumers), image);
+    group =
+        members.updateTargetAssignment(
+            step, group, ConsumerSettings.of(image, group.id(), consumers), image);
     // The report counts even if the member has missed a response. Otherwise the member could never
     // reach its assignment.
     OwnedPartitions ownedPartitions =
-        OwnedPartitions.only(ClassicSubscription.ids(subscription.owned(), image));
+        OwnedPartitions.only(ClassicSubscription.toPartitionIds(subscription.owned(), image));
     ConsumerMember member = members.reconcile(step, group, was.id(), ownedPartitions, image);
-    step.cancel(new GroupTimer.Rejoin(group.id(), member.id()));
-    step.timer(
+    step.cancelTimer(new GroupTimer.Rejoin(group.id(), member.id()));
+    step.setTimer(
         new GroupTimer.Resync(group.id(), member.id()), says.metadata().rebalanceTimeoutMs());
-    step.timer(new GroupTimer.Session(group.id(), member.id()), request.sessionTimeoutMs());
+    step.setTimer(new GroupTimer.Session(group.id(), member.id()), request.sessionTimeoutMs());
     step.respond(
         waiter,
         new JoinGroupResponseData()

@@ -61,19 +61,20 @@ public final class MixedMembers {
     } else if (group.assignmentEpoch() > member.epoch()
         && member.current().state() != State.UNREVOKED) {
       // A member that must give up partitions is told that first, and then joins again by itself.
-      step.timer(
+      step.setTimer(
           new GroupTimer.Rejoin(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());
       refusal = Errors.REBALANCE_IN_PROGRESS;
     }
-    step.cancel(new GroupTimer.Resync(group.id(), member.id()));
-    heard(step, group, member);
+    step.cancelTimer(new GroupTimer.Resync(group.id(), member.id()));
+    restartSessionTimer(step, group, member);
     SyncGroupResponseData response = new SyncGroupResponseData().setErrorCode(refusal.code());
     if (refusal == Errors.NONE) {
       response
           .setProtocolType(ConsumerGroup.TYPE)
           .setProtocolName(protocol)
           .setAssignment(
-              ClassicSubscription.assignment(member.current().assigned().keySet(), protocols, image)
+              ClassicSubscription.serializeAssignment(
+                      member.current().assigned().keySet(), protocols, image)
                   .array());
     }
     step.respond(waiter, response);
@@ -95,9 +96,10 @@ public final class MixedMembers {
     return member.get().epoch() == generation ? Errors.NONE : Errors.ILLEGAL_GENERATION;
   }
 
-  private static void heard(GroupStep step, ConsumerGroup group, ConsumerMember member) {
+  private static void restartSessionTimer(
+      GroupStep step, ConsumerGroup group, ConsumerMember member) {
     int timeoutMs = member.metadata().classic().orElseThrow().sessionTimeoutMs();
-    step.timer(new GroupTimer.Session(group.id(), member.id()), timeoutMs);
+    step.setTimer(new GroupTimer.Session(group.id(), member.id()), timeoutMs);
   }
 
   // --- heartbeats
@@ -108,10 +110,10 @@ public final class MixedMembers {
         check(group, request.memberId(), request.groupInstanceId(), request.generationId());
     if (response == Errors.NONE) {
       ConsumerMember member = group.member(request.memberId()).orElseThrow();
-      heard(step, group, member);
+      restartSessionTimer(step, group, member);
       if (hasToJoin(group, member)) {
         response = Errors.REBALANCE_IN_PROGRESS;
-        step.timerIfNone(
+        step.setTimerIfAbsent(
             new GroupTimer.Rejoin(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());
       }
     }
@@ -121,10 +123,11 @@ public final class MixedMembers {
   private static boolean hasToJoin(ConsumerGroup group, ConsumerMember member) {
     return member.epoch() < group.epoch()
         || member.current().state() == State.UNREVOKED
-        || (member.current().state() == State.UNRELEASED && isNothingHeld(group, member));
+        || (member.current().state() == State.UNRELEASED
+            && areMissingPartitionsReleased(group, member));
   }
 
-  private static boolean isNothingHeld(ConsumerGroup group, ConsumerMember member) {
+  private static boolean areMissingPartitionsReleased(ConsumerGroup group, ConsumerMember member) {
     Set<PartitionId> missing = new TreeSet<>(group.targetOf(member.id()));
     missing.removeAll(member.current().assigned().keySet());
     return group.heldByOthers(member.id()).stream().noneMatch(missing::contains);

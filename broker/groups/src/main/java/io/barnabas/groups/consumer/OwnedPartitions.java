@@ -7,25 +7,32 @@ import java.util.Set;
 /**
  * Tracks which partitions a member of a consumer group has reported as owned. It is kept only in
  * memory, and lost when the coordinator changes.
+ *
  * <p>A response may be lost or processed late, so a member may still take partitions that an
  * earlier response gave it. Partitions therefore count as revoked only if one of these holds:
+ *
  * <ul>
- * <li>The member has received the revocation, which a heartbeat with omitted fields shows, and has
- * since reported without them.
- * <li>It has reported by joining, after which it ignores earlier responses.
- * <li>It no longer reports partitions that it reported before, which only a received revocation
- * explains.
+ *   <li>The member has received the revocation, which a heartbeat with omitted fields shows, and
+ *       has since reported without them.
+ *   <li>It has reported by joining, after which it ignores earlier responses.
+ *   <li>It no longer reports partitions that it reported before, which only a received revocation
+ *       explains.
  * </ul>
+ *
  * <p>One gap remains, as in Apache Kafka: a full heartbeat omits partitions that the member is
  * still taking over.
+ *
  * @param owned the partitions in the last report since the latest change of the assignment; empty
- * if there was no such report
- * @param had the partitions in the last report before that change
- * @param hasHeard whether the member has received its latest assignment
+ *     if there was no such report
+ * @param previouslyOwned the partitions in the last report before that change
+ * @param hasReceivedAssignment whether the member has received its latest assignment
  * @param isFinal whether the member ignores all earlier responses
  */
 public record OwnedPartitions(
-    Optional<Set<PartitionId>> owned, Set<PartitionId> had, boolean hasHeard, boolean isFinal) {
+    Optional<Set<PartitionId>> owned,
+    Set<PartitionId> previouslyOwned,
+    boolean hasReceivedAssignment,
+    boolean isFinal) {
   /** The state of a member that has not reported its owned partitions yet. */
   public static final OwnedPartitions NONE =
       new OwnedPartitions(Optional.empty(), Set.of(), false, false);
@@ -42,25 +49,27 @@ public record OwnedPartitions(
    * Returns the state after a heartbeat, which may report owned partitions. A heartbeat that omits
    * fields shows that the member has received the last response.
    */
-  OwnedPartitions then(Optional<Set<PartitionId>> says, boolean saysAll) {
-    return new OwnedPartitions(says.or(this::owned), had, hasHeard || !saysAll, false);
+  OwnedPartitions afterHeartbeat(Optional<Set<PartitionId>> says, boolean saysAll) {
+    return new OwnedPartitions(
+        says.or(this::owned), previouslyOwned, hasReceivedAssignment || !saysAll, false);
   }
 
   /**
    * Returns the state after the member's assignment has changed. Earlier reports do not reflect the
    * change, and the member may not have received it yet.
    */
-  OwnedPartitions unheard() {
-    return new OwnedPartitions(Optional.empty(), owned.orElse(had), false, false);
+  OwnedPartitions afterAssignmentChange() {
+    return new OwnedPartitions(Optional.empty(), owned.orElse(previouslyOwned), false, false);
   }
 
-  private boolean lacks(Set<PartitionId> partitions) {
+  private boolean reportsNoneOf(Set<PartitionId> partitions) {
     return owned.isPresent() && partitions.stream().noneMatch(owned.get()::contains);
   }
 
   /** Returns whether the member is known to have revoked all these partitions. */
-  boolean hasGivenUp(Set<PartitionId> partitions) {
-    return (hasHeard || had.containsAll(partitions)) && lacks(partitions);
+  boolean hasRevoked(Set<PartitionId> partitions) {
+    return (hasReceivedAssignment || previouslyOwned.containsAll(partitions))
+        && reportsNoneOf(partitions);
   }
 
   /**
@@ -68,15 +77,15 @@ public record OwnedPartitions(
    * response that assigned it. If that partition were revoked now, the member's assignment would
    * equal its last report, and it would never report again.
    */
-  boolean mayNotKnowOf(PartitionId partition) {
-    return !hasHeard && lacks(Set.of(partition));
+  boolean mayHaveMissedAssignmentOf(PartitionId partition) {
+    return !hasReceivedAssignment && reportsNoneOf(Set.of(partition));
   }
 
   /**
    * Returns whether the member owns none of these partitions, and cannot still take any from an
    * earlier response.
    */
-  boolean neverHas(Set<PartitionId> partitions) {
-    return isFinal && lacks(partitions);
+  boolean definitelyOwnsNoneOf(Set<PartitionId> partitions) {
+    return isFinal && reportsNoneOf(partitions);
   }
 }

@@ -65,6 +65,7 @@ public final class RegexSearch {
 
   /**
    * Creates an idle search queue.
+   *
    * @param assignors the names of the assignors that a valid heartbeat may request
    */
   public RegexSearch(World world, List<String> assignors) {
@@ -74,18 +75,19 @@ public final class RegexSearch {
 
   /**
    * Starts to find the topics that a heartbeat's regular expression matches, without blocking.
+   *
    * @param version the version of the request
    * @return an empty result at once if the member has no expression, the group has already resolved
-   * it, or the request is invalid. If too many searches are queued, the result is empty for an
-   * expression with stored matches, and otherwise fails with COORDINATOR_LOAD_IN_PROGRESS
+   *     it, or the request is invalid. If too many searches are queued, the result is empty for an
+   *     expression with stored matches, and otherwise fails with COORDINATOR_LOAD_IN_PROGRESS
    */
   public CompletableFuture<Optional<RegexMatches>> matches(
       ConsumerGroupHeartbeatRequestData request,
       int version,
       GroupsState state,
       ClusterImage image) {
-    return unknown(request, version, state, assignors, image)
-        .map(regex -> find(regex, image, isInLog(regex, request.groupId(), state)))
+    return regexNeedingSearch(request, version, state, assignors, image)
+        .map(regex -> find(regex, image, hasStoredMatches(regex, request.groupId(), state)))
         .orElse(NOTHING);
   }
 
@@ -93,7 +95,7 @@ public final class RegexSearch {
    * Returns the member's regular expression if it must be matched against all topic names before
    * the heartbeat is processed.
    */
-  static Optional<String> unknown(
+  static Optional<String> regexNeedingSearch(
       ConsumerGroupHeartbeatRequestData request,
       int version,
       GroupsState state,
@@ -107,11 +109,11 @@ public final class RegexSearch {
         request.subscribedTopicRegex() == null
             ? member.flatMap(each -> each.metadata().regex())
             : ConsumerChecks.regex(request);
-    if (regex.isEmpty() || request.memberEpoch() < EpochMember.JOINS) {
+    if (regex.isEmpty() || request.memberEpoch() < EpochMember.JOIN_EPOCH) {
       return Optional.empty();
     }
-    boolean isKnown = group.filter(each -> each.isCompared(regex.get(), image)).isPresent();
-    boolean mayReport = request.memberEpoch() == EpochMember.JOINS || member.isPresent();
+    boolean isKnown = group.filter(each -> each.isRegexResolved(regex.get(), image)).isPresent();
+    boolean mayReport = request.memberEpoch() == EpochMember.JOIN_EPOCH || member.isPresent();
     if (isKnown || !mayReport) {
       return Optional.empty();
     }
@@ -124,7 +126,7 @@ public final class RegexSearch {
     }
   }
 
-  private static boolean isInLog(String regex, String group, GroupsState state) {
+  private static boolean hasStoredMatches(String regex, String group, GroupsState state) {
     return state
         .group(group, ConsumerGroup.class)
         .filter(each -> each.regexes().containsKey(regex))
@@ -136,7 +138,8 @@ public final class RegexSearch {
     Search search = new Search(regex, image, new CompletableFuture<>());
     lock.lock();
     try {
-      Optional<Search> same = same(kept, search).or(() -> same(waiting, search));
+      Optional<Search> same =
+          findSameSearch(kept, search).or(() -> findSameSearch(waiting, search));
       if (same.isPresent()) {
         return same.get().found();
       }
@@ -160,7 +163,7 @@ public final class RegexSearch {
     return search.found();
   }
 
-  private static Optional<Search> same(Collection<Search> among, Search search) {
+  private static Optional<Search> findSameSearch(Collection<Search> among, Search search) {
     return among.stream().filter(each -> each.isFor(search.regex(), search.image())).findFirst();
   }
 

@@ -34,9 +34,9 @@ final class RegexTopics {
   static ConsumerGroup forgetUnused(GroupStep step, ConsumerGroup before) {
     ConsumerGroup group = before;
     for (String regex : new TreeSet<>(before.regexes().keySet())) {
-      if (!before.uses(regex)) {
+      if (!before.hasMemberWithRegex(regex)) {
         group = group.withRegexes(group.regexes().minus(regex));
-        group = step.write(group, ConsumerRecords.regexGone(group.id(), regex));
+        group = step.write(group, ConsumerRecords.regexTombstone(group.id(), regex));
       }
     }
     return group;
@@ -46,21 +46,24 @@ final class RegexTopics {
    * Updates and stores the topics that each of the group's regular expressions matches, and deletes
    * unused expressions.
    */
-  ConsumerGroup resolve(GroupStep step, ConsumerGroup before, ConsumerMembership.Seen seen) {
+  ConsumerGroup resolve(
+      GroupStep step, ConsumerGroup before, ConsumerMembership.MetadataView seen) {
     ClusterImage image = seen.image();
     ConsumerGroup group = forgetUnused(step, before);
     Set<String> used = new TreeSet<>();
     before.members().values().forEach(member -> member.metadata().regex().ifPresent(used::add));
     for (String regex : used) {
       ResolvedRegex known = group.regexes().get(regex);
-      boolean isCompared = before.isCompared(regex, image);
+      boolean isCompared = before.isRegexResolved(regex, image);
       if (known == null || !isCompared || known.version() != image.version()) {
         Set<String> topics =
             known == null || !isCompared
                 ? matching(group, regex, seen)
                 : matching(group, regex, before.seenImage().orElseThrow().image(), seen);
         ResolvedRegex resolved = new ResolvedRegex(topics, image.version(), step.nowMs());
-        if (known == null || !known.topics().equals(resolved.topics()) || isOld(step, known)) {
+        if (known == null
+            || !known.topics().equals(resolved.topics())
+            || isRefreshDue(step, known)) {
           group = group.withRegexes(group.regexes().plus(regex, resolved));
           group = step.write(group, ConsumerRecords.regex(group.id(), regex, resolved));
         }
@@ -73,37 +76,39 @@ final class RegexTopics {
    * Returns the group's regular expressions that will have been matched against all topic names
    * once this heartbeat is processed.
    */
-  static Set<String> compared(ConsumerGroup before, ConsumerMembership.Seen seen) {
+  static Set<String> fullyMatchedRegexes(
+      ConsumerGroup before, ConsumerMembership.MetadataView seen) {
     Set<String> compared = new TreeSet<>();
     for (ConsumerMember member : before.members().values()) {
       member
           .metadata()
           .regex()
           .filter(regex ->
-              before.isCompared(regex, seen.image())
+              before.isRegexResolved(regex, seen.image())
                   || !before.regexes().containsKey(regex)
-                  || found(regex, seen).isPresent())
+                  || precomputedMatches(regex, seen).isPresent())
           .ifPresent(compared::add);
     }
     return compared;
   }
 
-  private static Optional<Set<String>> found(String regex, ConsumerMembership.Seen seen) {
+  private static Optional<Set<String>> precomputedMatches(
+      String regex, ConsumerMembership.MetadataView seen) {
     return seen.matches().filter(found -> found.regex().equals(regex)).map(RegexMatches::topics);
   }
 
-  private boolean isOld(GroupStep step, ResolvedRegex known) {
+  private boolean isRefreshDue(GroupStep step, ResolvedRegex known) {
     return step.nowMs() - known.resolvedMs() >= limits.regexRefreshIntervalMs();
   }
 
   private static Set<String> matching(
-      ConsumerGroup group, String regex, ConsumerMembership.Seen seen) {
-    return found(regex, seen)
+      ConsumerGroup group, String regex, ConsumerMembership.MetadataView seen) {
+    return precomputedMatches(regex, seen)
         .or(() ->
             group.regexes().containsKey(regex)
                 ? Optional.empty()
                 : matching(group, regex, seen.image().topicIds().keySet(), seen.isVisible()))
-        .orElseGet(() -> left(group, regex, seen.image()));
+        .orElseGet(() -> storedMatchesStillExisting(group, regex, seen.image()));
   }
 
   /**
@@ -112,9 +117,12 @@ final class RegexTopics {
    */
   @SuppressWarnings("ReferenceEquality") // An unchanged part of the image is the same object.
   private static Set<String> matching(
-      ConsumerGroup group, String regex, ClusterImage before, ConsumerMembership.Seen seen) {
+      ConsumerGroup group,
+      String regex,
+      ClusterImage before,
+      ConsumerMembership.MetadataView seen) {
     ClusterImage now = seen.image();
-    Set<String> topics = left(group, regex, now);
+    Set<String> topics = storedMatchesStillExisting(group, regex, now);
     if (before.topicIds() != now.topicIds()) {
       Set<String> names = now.topicIds().keySet();
       matching(
@@ -128,7 +136,8 @@ final class RegexTopics {
   }
 
   /** The expression's known matches, without deleted topics. */
-  private static Set<String> left(ConsumerGroup group, String regex, ClusterImage now) {
+  private static Set<String> storedMatchesStillExisting(
+      ConsumerGroup group, String regex, ClusterImage now) {
     ResolvedRegex known = group.regexes().get(regex);
     Set<String> topics = known == null ? new TreeSet<>() : new TreeSet<>(known.topics());
     topics.retainAll(now.topicIds().keySet());

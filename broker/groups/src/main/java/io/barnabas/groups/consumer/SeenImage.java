@@ -18,6 +18,7 @@ final class SeenImage {
 
   /**
    * Records the metadata image with which a group's topics were resolved.
+   *
    * @param regexes the regular expressions that were matched against all topic names in the image
    */
   static SeenImage at(ClusterImage image, Set<String> regexes) {
@@ -25,7 +26,7 @@ final class SeenImage {
   }
 
   @SuppressWarnings("ReferenceEquality") // An unchanged part of the image is the same object.
-  boolean isComparedWith(String regex, ClusterImage now) {
+  boolean isRegexResolved(String regex, ClusterImage now) {
     return regexes.contains(regex) && image.security().acls() == now.security().acls();
   }
 
@@ -37,7 +38,7 @@ final class SeenImage {
    * Returns whether the given metadata image has the same topics and brokers as the recorded one.
    */
   @SuppressWarnings("ReferenceEquality") // An unchanged part of the image is the same object.
-  boolean isStill(ClusterImage now) {
+  boolean hasSameTopicsAndBrokers(ClusterImage now) {
     return image.topics() == now.topics() && image.brokers() == now.brokers();
   }
 }

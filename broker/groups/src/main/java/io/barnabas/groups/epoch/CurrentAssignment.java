@@ -12,6 +12,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * The partitions or tasks that a group member holds now, on its way to its target assignment.
+ *
  * @param <W> the unit of work, such as a partition or a task
  * @param epoch the member epoch, which the member must send in its next heartbeat
  * @param previousEpoch the epoch that the member sends if it missed the last response
@@ -70,7 +71,7 @@ public record CurrentAssignment<W>(
    * Returns the epoch in which the partition or task was assigned to the member, or empty if the
    * member does not hold it.
    */
-  public Optional<Integer> since(W work) {
+  public Optional<Integer> assignmentEpochOf(W work) {
     return Optional.ofNullable(assigned.getOrDefault(work, revoking.get(work)));
   }
 
@@ -86,11 +87,12 @@ public record CurrentAssignment<W>(
   /**
    * Returns the assignment after one step towards the target. The member first revokes work outside
    * the target, and then moves to the target epoch and gets the work that no other member holds.
+   *
    * @param hasStopped tests whether the member is known to do none of the given work
    * @param removeHeld removes from a set the work that other members still hold
    * @param epochOf gives the assignment epoch to record for newly assigned work
    */
-  public CurrentAssignment<W> towards(
+  public CurrentAssignment<W> stepTowards(
       Set<W> target,
       int targetEpoch,
       Predicate<Set<W>> hasStopped,

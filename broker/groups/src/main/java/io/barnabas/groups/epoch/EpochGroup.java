@@ -21,6 +21,7 @@ import org.pcollections.TreePMap;
  * or their subscriptions begins a new group epoch, for which every member gets a target assignment.
  * A member converges on its target through its own heartbeats, and first revokes what is no longer
  * in it.
+ *
  * @param <G> the group's own type
  * @param <M> the type of its members
  * @param <W> the unit of work, such as a partition, which must have a natural order
@@ -35,6 +36,7 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
 
   /**
    * The state that consumer, streams and share groups have in common.
+   *
    * @param epoch the group epoch, which rises with each change of members or subscriptions
    * @param assignmentEpoch the group epoch for which the target assignments were computed
    * @param assignedMs the wall-clock time at which the target assignments were computed
@@ -67,6 +69,7 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
   /**
    * Returns a function that gives, for each partition of a member's offset commit, the error or
    * NONE if the member may commit it.
+   *
    * @param stale the error for a partition that may belong to another member by now
    */
   Function<TopicIdPartition, Errors> checkOwner(
@@ -107,18 +110,18 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
   }
 
   @Override
-  default String purpose() {
+  default String protocolTypeName() {
     return type();
   }
 
   @Override
-  default boolean isVacant() {
+  default boolean hasNoMembers() {
     return members().isEmpty();
   }
 
   @Override
   default String stateText() {
-    if (isVacant()) {
+    if (hasNoMembers()) {
       return "Empty";
     } else if (needsTargets()) {
       return "Assigning";
@@ -132,7 +135,7 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
   @Override
   default Function<TopicIdPartition, Errors> checkCommit(
       GroupStep step, GroupCommand.Commit command) {
-    if (command.request().generationIdOrMemberEpoch() < 0 && isVacant()) {
+    if (command.request().generationIdOrMemberEpoch() < 0 && hasNoMembers()) {
       return _ -> Errors.NONE;
     }
     M member = members().get(command.request().memberId());
@@ -161,12 +164,12 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
 
   // --- changes
 
-  default G inEpoch(int next) {
+  default G withEpoch(int next) {
     return with(
         new Core<>(next, assignmentEpoch(), core().assignedMs(), members(), core().targets()));
   }
 
-  default G assigned(int forEpoch, long atMs) {
+  default G withAssignmentEpoch(int forEpoch, long atMs) {
     return with(new Core<>(epoch(), forEpoch, atMs, members(), core().targets()));
   }
 

@@ -10,11 +10,11 @@ import java.util.Optional;
  * @param <W> the unit of work
  */
 public interface EpochMember<M, W> {
-  int JOINS = 0;
-  int LEAVES = -1;
+  int JOIN_EPOCH = 0;
+  int LEAVE_EPOCH = -1;
 
   /** The member epoch of a static member that has left temporarily, and keeps its assignment. */
-  int AWAY = -2;
+  int STATIC_LEAVE_EPOCH = -2;
 
   String id();
 

@@ -50,6 +50,7 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
   /**
    * The key types by which Kafka identifies the records of one type of group in {@code
    * __consumer_offsets}.
+   *
    * @param own the key type of the additional record that only this type of group has
    */
   public record KeyTypes(int epoch, int member, int targetEpoch, int target, int current, int own) {
@@ -68,8 +69,9 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
 
   /**
    * Creates the record format of one type of group.
+   *
    * @param stableNumber the number that Kafka stores for a stable member; the other states have the
-   * following numbers
+   *     following numbers
    */
   protected EpochRecords(Class<G> groupType, KeyTypes keys, int stableNumber) {
     this.groupType = groupType;
@@ -105,7 +107,8 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
    * Applies the record type that only this type of group has, and returns the changed group. The
    * key reader is positioned after the group ID, and an empty value is a tombstone.
    */
-  protected abstract G replayOwn(G group, FieldReader key, Optional<ByteBuffer> value);
+  protected abstract G replayTypeSpecificRecord(
+      G group, FieldReader key, Optional<ByteBuffer> value);
 
   /** Returns whether this group type's current-assignment record has a list of work to revoke. */
   protected boolean hasRevocations() {
@@ -118,22 +121,22 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
 
   // --- writing
 
-  public CoordinatorRecord epoch(G group) {
+  public CoordinatorRecord groupEpochRecord(G group) {
     return record(
         key(keys.epoch(), group.id()), out -> writeEpoch(out.int32(group.epoch()), group));
   }
 
-  public CoordinatorRecord targetEpoch(G group) {
+  public CoordinatorRecord assignmentEpochRecord(G group) {
     return record(
         key(keys.targetEpoch(), group.id()),
-        out -> taggedUnlessZero(out.int32(group.assignmentEpoch()), group.core().assignedMs()));
+        out -> writeTagUnlessZero(out.int32(group.assignmentEpoch()), group.core().assignedMs()));
   }
 
-  public CoordinatorRecord member(String group, M member) {
+  public CoordinatorRecord memberMetadataRecord(String group, M member) {
     return record(key(keys.member(), group, member.id()), out -> writeMetadata(out, member));
   }
 
-  public CoordinatorRecord target(String group, String member, Set<W> target) {
+  public CoordinatorRecord targetAssignmentRecord(String group, String member, Set<W> target) {
     return record(
         key(keys.target(), group, member),
         out -> {
@@ -191,7 +194,7 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
     return new CoordinatorRecord(key(type, names), Optional.empty());
   }
 
-  protected static void taggedUnlessZero(FieldWriter out, long value) {
+  protected static void writeTagUnlessZero(FieldWriter out, long value) {
     if (value == 0) {
       out.varint(0);
     } else {
@@ -248,13 +251,13 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
     G group = known.orElseGet(() -> empty(id));
     Optional<ByteBuffer> fields = value.map(bytes -> fieldsOf(group, bytes));
     if (type == keys.own()) {
-      return state.with(replayOwn(group, names, fields));
+      return state.with(replayTypeSpecificRecord(group, names, fields));
     }
     String member = keys.isOfMember(type) ? names.string() : "";
     return state.with(
         fields.isPresent()
             ? read(new FieldReader(fields.get(), VERSION, 0), type, group, member)
-            : without(type, group, member));
+            : applyTombstone(type, group, member));
   }
 
   private static ByteBuffer fieldsOf(Group group, Bytes value) {
@@ -267,9 +270,9 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
     return fields;
   }
 
-  private G without(int type, G group, String memberId) {
+  private G applyTombstone(int type, G group, String memberId) {
     if (type == keys.targetEpoch()) {
-      return group.assigned(empty(group.id()).assignmentEpoch(), 0);
+      return group.withAssignmentEpoch(empty(group.id()).assignmentEpoch(), 0);
     } else if (type == keys.member()) {
       return group.without(memberId);
     } else if (type == keys.target()) {
@@ -283,9 +286,10 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
 
   private G read(FieldReader in, int type, G group, String memberId) {
     if (type == keys.epoch()) {
-      return readEpoch(in, group.inEpoch(in.int32()));
+      return readEpoch(in, group.withEpoch(in.int32()));
     } else if (type == keys.targetEpoch()) {
-      return group.assigned(in.int32(), in.tagged(TAG).map(FieldReader::int64).orElse(0L));
+      return group.withAssignmentEpoch(
+          in.int32(), in.tagged(TAG).map(FieldReader::int64).orElse(0L));
     } else if (type == keys.target()) {
       return group.withTarget(memberId, readWork(in, 0).keySet());
     }

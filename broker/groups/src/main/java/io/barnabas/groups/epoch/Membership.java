@@ -48,10 +48,11 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   /**
    * Returns the group that a heartbeat names. A join creates a missing group, and replaces an empty
    * classic group while keeping its offsets.
+   *
    * @param upgrade converts a classic group that has members, or returns empty if it cannot
    * @throws GroupIdNotFoundException if there is no such group of this type
    */
-  public G group(
+  public G findOrCreateGroup(
       GroupStep step, String id, boolean joins, Function<ClassicGroup, Optional<G>> upgrade) {
     Optional<G> found = records.find(step.state(), id);
     if (found.isPresent()) {
@@ -60,8 +61,8 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     G empty = records.empty(id);
     Optional<ClassicGroup> classic = step.state().classic(id).filter(_ -> joins);
     boolean exists = step.state().group(id).isPresent();
-    if ((joins && !exists) || classic.filter(Group::isVacant).isPresent()) {
-      step.forget(id);
+    if ((joins && !exists) || classic.filter(Group::hasNoMembers).isPresent()) {
+      step.delete(id);
       return empty;
     }
     String message = exists ? "is not a " + empty.type() + " group." : "not found.";
@@ -73,8 +74,8 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   /** Stores a member with its metadata, its target and its assignment. */
   public G add(GroupStep step, G before, M member, Set<W> target) {
     G group = before.with(member).withTarget(member.id(), target);
-    step.write(group, records.member(group.id(), member));
-    step.write(group, records.target(group.id(), member.id(), target));
+    step.write(group, records.memberMetadataRecord(group.id(), member));
+    step.write(group, records.targetAssignmentRecord(group.id(), member.id(), target));
     return step.write(group, records.current(group.id(), member));
   }
 
@@ -82,60 +83,64 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
    * Replaces a static member by one with a new member ID, which inherits its current and target
    * assignment.
    */
-  public G replace(GroupStep step, G group, M member, String newId) {
+  public G replaceStaticMember(GroupStep step, G group, M member, String newId) {
     M successor = member.successor(newId, member.current().stopped(0, 0));
     step.history(group.id())
         .memberChanged(
             group.epoch(), GroupTrigger.of(GroupCause.STATIC_MEMBER_REPLACED, successor.name()));
-    return add(step, forget(step, group, member.id()), successor, group.targetOf(member.id()));
+    return add(
+        step, deleteMemberState(step, group, member.id()), successor, group.targetOf(member.id()));
   }
 
   // --- targets
 
   protected G beginEpoch(GroupStep step, G before, GroupTrigger trigger) {
-    G group = before.inEpoch(before.epoch() + 1);
+    G group = before.withEpoch(before.epoch() + 1);
     step.history(group.id()).epochBumped(group.epoch(), trigger);
-    return step.write(group, records.epoch(group));
+    return step.write(group, records.groupEpochRecord(group));
   }
 
   /**
    * Returns the milliseconds that remain of a wait of the given start and length. Returns 0 if the
    * clock was set back to before the start.
    */
-  protected static long leftMs(GroupStep step, long sinceMs, int lengthMs) {
+  protected static long remainingWaitMs(GroupStep step, long sinceMs, int lengthMs) {
     long passedMs = step.nowMs() - sinceMs;
     return passedMs < 0 ? 0 : Math.max(0, lengthMs - passedMs);
   }
 
   /**
    * Stores the members' target assignments for the current group epoch.
+   *
    * @param atMs the time at which the assignment interval starts, or 0 if the next assignment need
-   * not wait
+   *     not wait
    */
-  protected G assign(GroupStep step, G before, Map<String, ? extends Set<W>> targets, long atMs) {
+  protected G storeTargetAssignment(
+      GroupStep step, G before, Map<String, ? extends Set<W>> targets, long atMs) {
     G group = before;
     for (Map.Entry<String, ? extends Set<W>> each : targets.entrySet()) {
       if (!each.getValue().equals(before.core().targets().get(each.getKey()))) {
         group = group.withTarget(each.getKey(), each.getValue());
-        step.write(group, records.target(group.id(), each.getKey(), each.getValue()));
+        step.write(
+            group, records.targetAssignmentRecord(group.id(), each.getKey(), each.getValue()));
       }
     }
-    group = group.assigned(group.epoch(), atMs);
-    return endRebalanceIfDone(step, step.write(group, records.targetEpoch(group)));
+    group = group.withAssignmentEpoch(group.epoch(), atMs);
+    return endRebalanceIfDone(step, step.write(group, records.assignmentEpochRecord(group)));
   }
 
   /**
    * Stores a member's new current assignment. Starts the member's revocation timer if it must
    * revoke work, and cancels that timer otherwise.
    */
-  protected G move(GroupStep step, G group, M moved) {
+  protected G storeCurrentAssignment(GroupStep step, G group, M moved) {
     GroupTimer revoke = new GroupTimer.Revoke(group.id(), moved.id());
     if (moved.current().isRevoking()) {
-      step.timer(revoke, moved.rebalanceTimeoutMs());
+      step.setTimer(revoke, moved.rebalanceTimeoutMs());
     } else {
-      step.cancel(revoke);
+      step.cancelTimer(revoke);
       if (group.member(moved.id()).filter(was -> was.current().isRevoking()).isPresent()) {
-        step.history(group.id()).waitedFor(moved.name());
+        step.history(group.id()).recordAwaitedMember(moved.name());
       }
     }
     return endRebalanceIfDone(
@@ -145,8 +150,8 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   private G endRebalanceIfDone(GroupStep step, G group) {
     EventRecorder history = step.history(group.id());
     if (history.isRebalancing()
-        && (group.isVacant() || group.stateText().equals(EpochGroup.STABLE))) {
-      history.stabilized(group.epoch(), group.members().size());
+        && (group.hasNoMembers() || group.stateText().equals(EpochGroup.STABLE))) {
+      history.recordRebalanceCompleted(group.epoch(), group.members().size());
     }
     return group;
   }
@@ -167,9 +172,9 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     }
     G left = before;
     for (M member : gone) {
-      left = forget(step, left, member.id());
+      left = deleteMemberState(step, left, member.id());
       if (member.current().isRevoking()) {
-        step.history(left.id()).waitedFor(member.name());
+        step.history(left.id()).recordAwaitedMember(member.name());
       }
     }
     for (M member : gone.subList(0, gone.size() - 1)) {
@@ -178,16 +183,16 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     GroupTrigger last = why.apply(gone.getLast());
     afterRemoval(step, left, last)
         .map(group -> beginEpoch(step, group, last))
-        .filter(Group::isVacant)
+        .filter(Group::hasNoMembers)
         // An empty group has nothing to assign, and its next member need not wait for the
         // assignment interval.
-        .ifPresent(group -> assign(step, group, Map.of(), 0));
+        .ifPresent(group -> storeTargetAssignment(step, group, Map.of(), 0));
   }
 
-  private G forget(GroupStep step, G before, String memberId) {
+  private G deleteMemberState(GroupStep step, G before, String memberId) {
     G group = before.without(memberId).withoutTarget(memberId);
     records.tombstones(group.id(), memberId).forEach(record -> step.write(group, record));
-    step.cancel(new GroupTimer.Session(group.id(), memberId));
+    step.cancelTimer(new GroupTimer.Session(group.id(), memberId));
     step.cancelDeadlines(group.id(), memberId);
     return group;
   }
@@ -198,22 +203,22 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
    * Starts the members' session and revocation timers after the coordinator has loaded the group.
    * Does nothing for a group of another type.
    */
-  public void loaded(GroupStep step, String id, ClusterImage image) {
+  public void startTimersAfterLoad(GroupStep step, String id, ClusterImage image) {
     records.find(step.state(), id).ifPresent(group -> setTimers(step, group, image));
   }
 
   private void setTimers(GroupStep step, G group, ClusterImage image) {
     ToIntFunction<M> sessionMs = sessionTimeoutsMs(group, image);
     for (M member : group.members().values()) {
-      step.timer(new GroupTimer.Session(group.id(), member.id()), sessionMs.applyAsInt(member));
+      step.setTimer(new GroupTimer.Session(group.id(), member.id()), sessionMs.applyAsInt(member));
       if (member.current().isRevoking()) {
-        step.timer(new GroupTimer.Revoke(group.id(), member.id()), member.rebalanceTimeoutMs());
+        step.setTimer(new GroupTimer.Revoke(group.id(), member.id()), member.rebalanceTimeoutMs());
       }
     }
   }
 
   /** Removes a member whose session timeout or rebalance deadline has expired. */
-  public void timedOut(GroupStep step, String id, String memberId, GroupCause cause) {
+  public void removeTimedOutMember(GroupStep step, String id, String memberId, GroupCause cause) {
     removeIf(step, id, memberId, cause, _ -> true);
   }
 
@@ -229,7 +234,7 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
         member ->
             cause == GroupCause.SESSION_TIMEOUT
                 ? GroupTrigger.of(cause, member.name())
-                : GroupTrigger.of(cause, member.name()).after(member.rebalanceTimeoutMs());
+                : GroupTrigger.of(cause, member.name()).withDurationMs(member.rebalanceTimeoutMs());
     records
         .find(step.state(), id)
         .ifPresent(group ->

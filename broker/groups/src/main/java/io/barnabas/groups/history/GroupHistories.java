@@ -7,12 +7,13 @@ import org.pcollections.PMap;
 /**
  * The event histories of all groups in one partition of {@code __consumer_offsets}. Immutable, with
  * cheap updates.
+ *
  * @param bytes an upper estimate of their heap use
  * @param sequence the sequence number of the newest event
  * @param budgetBytes above this total, no history grows beyond a few events, so that histories do
- * not displace groups and offsets
+ *     not displace groups and offsets
  * @param isStored whether {@code barnabas.version} allows history records; if not, histories are
- * lost when the coordinator changes
+ *     lost when the coordinator changes
  */
 public record GroupHistories(
     PMap<String, GroupHistory> byGroup,
@@ -65,14 +66,14 @@ public record GroupHistories(
         isStored);
   }
 
-  public GroupHistories keeping(long newBudgetBytes, boolean stored) {
+  public GroupHistories withLimits(long newBudgetBytes, boolean stored) {
     return new GroupHistories(byGroup, bytes, sequence, newBudgetBytes, stored);
   }
 
   private static long bytesOf(String group, GroupHistory history) {
     long ofLate =
         history
-            .late()
+            .lastAwaitedMember()
             .map(it -> HISTORY_BYTES + HeapShare.bytesOf(it.id()) + HeapShare.bytesOf(it.client()))
             .orElse(0L);
     int ofEvents = history.encoded().size();

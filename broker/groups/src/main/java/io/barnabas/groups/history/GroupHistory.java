@@ -13,12 +13,14 @@ import java.util.stream.Stream;
 /**
  * The recent events of one group. They are kept encoded, which needs a quarter of the heap that
  * objects would.
+ *
  * @param encoded the encoded events, newest first
  * @param rebalanceSinceMs the wall-clock start of the current rebalance; empty if there is none
- * @param late the member that the current rebalance most recently waited for; kept only in memory
+ * @param lastAwaitedMember the member that the current rebalance most recently waited for; kept
+ *     only in memory
  */
 public record GroupHistory(
-    Bytes encoded, OptionalLong rebalanceSinceMs, Optional<MemberName> late) {
+    Bytes encoded, OptionalLong rebalanceSinceMs, Optional<MemberName> lastAwaitedMember) {
   public static final GroupHistory NONE =
       new GroupHistory(Bytes.EMPTY, OptionalLong.empty(), Optional.empty());
 
@@ -50,13 +52,13 @@ public record GroupHistory(
     List<GroupEvent> older = new ArrayList<>(events());
     int bytes = encoded.size() + HistoryRecords.encode(List.of(event)).size();
     while (bytes > maxBytes && !older.isEmpty()) {
-      bytes -= HistoryRecords.encode(List.of(older.remove(leastNeeded(older)))).size();
+      bytes -= HistoryRecords.encode(List.of(older.remove(indexOfEventToDrop(older)))).size();
     }
     older.add(event);
     return with(older);
   }
 
-  private static int leastNeeded(List<GroupEvent> events) {
+  private static int indexOfEventToDrop(List<GroupEvent> events) {
     Predicate<GroupEvent> isOfOffsets = it -> it.kind() == GroupEvent.Kind.OFFSETS_CHANGED;
     boolean dropsOffsets = events.stream().filter(isOfOffsets).count() > KEPT_OFFSET_EVENTS;
     for (int i = 0; i < events.size(); i++) {
@@ -72,18 +74,19 @@ public record GroupHistory(
    * oldest first.
    */
   public GroupHistory with(List<GroupEvent> events) {
-    return new GroupHistory(HistoryRecords.encode(events.reversed()), rebalanceSinceMs, late);
+    return new GroupHistory(
+        HistoryRecords.encode(events.reversed()), rebalanceSinceMs, lastAwaitedMember);
   }
 
   /**
    * Returns a copy of the history in which a rebalance has been running since the given time, or
    * none is running if the time is empty.
    */
-  public GroupHistory rebalancing(OptionalLong sinceMs) {
+  public GroupHistory withRebalanceStart(OptionalLong sinceMs) {
     return new GroupHistory(encoded, sinceMs, Optional.empty());
   }
 
-  public GroupHistory waitingFor(MemberName member) {
+  public GroupHistory withAwaitedMember(MemberName member) {
     return new GroupHistory(encoded, rebalanceSinceMs, Optional.of(member));
   }
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reason for a change of a group, for its history. Every new generation or group epoch has one.
+ *
  * @param clientReason the reason that the client sent (KIP-800)
  * @param durationMs the timeout or retention that expired, or the duration of a rebalance
  */
@@ -37,6 +38,7 @@ public record GroupTrigger(
 
   /**
    * Builds the name of a member for the group's history, truncating long IDs.
+   *
    * @param host the client's address as Kafka shows it: {@code /10.0.0.1}
    */
   public static MemberName name(String id, String clientId, String host) {
@@ -54,7 +56,7 @@ public record GroupTrigger(
     return new GroupTrigger(cause, member, reason, durationMs);
   }
 
-  public GroupTrigger after(long ms) {
+  public GroupTrigger withDurationMs(long ms) {
     return new GroupTrigger(cause, member, clientReason, OptionalLong.of(ms));
   }
 

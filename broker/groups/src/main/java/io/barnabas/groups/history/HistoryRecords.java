@@ -83,8 +83,8 @@ public final class HistoryRecords {
         new GroupEvent(
             in.int64(),
             in.int64(),
-            named(in.string(), GroupEvent.Kind.UNKNOWN),
-            named(in.string(), GroupCause.UNKNOWN),
+            enumOrUnknown(in.string(), GroupEvent.Kind.UNKNOWN),
+            enumOrUnknown(in.string(), GroupCause.UNKNOWN),
             in.int32(),
             in.nullableString().map(id -> new MemberName(id, in.string(), in.string())),
             in.nullableString(),
@@ -104,7 +104,7 @@ public final class HistoryRecords {
     return value == NONE ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
-  private static <E extends Enum<E>> E named(String name, E unknown) {
+  private static <E extends Enum<E>> E enumOrUnknown(String name, E unknown) {
     try {
       return Enum.valueOf(unknown.getDeclaringClass(), name);
     } catch (IllegalArgumentException e) {

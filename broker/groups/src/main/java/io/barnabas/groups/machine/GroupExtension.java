@@ -32,6 +32,7 @@ public interface GroupExtension {
 
   /**
    * Deletes a group of the extension's type, in response to DeleteGroups.
+   *
    * @throws org.apache.kafka.common.errors.ApiException if the group cannot be deleted
    */
   void deleteGroup(GroupStep step, String id, long waiter);

@@ -86,6 +86,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   /**
    * Creates a state machine with an optional further group type and a heap budget for group
    * histories.
+   *
    * @param historyBudgetBytes the budget for each partition; see {@link GroupHistories}
    */
   public GroupMachine(
@@ -131,7 +132,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   @Override
   public GroupsState onTransactionEnded(GroupsState state, Producer producer, boolean commits) {
-    return state.ended(producer.id(), commits);
+    return state.withTransactionEnded(producer.id(), commits);
   }
 
   @Override
@@ -171,12 +172,12 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
    * Records in the state the history budget and whether the feature level allows history records,
    * because timers fire without a metadata image.
    */
-  private GroupsState keepingHistories(GroupsState state, ClusterImage image) {
+  private GroupsState withHistoryLimits(GroupsState state, ClusterImage image) {
     boolean isStored = Features.release(image) >= ReleaseLevels.HISTORY;
     GroupHistories now = state.histories();
     return now.isStored() == isStored && now.budgetBytes() == historyBudgetBytes
         ? state
-        : state.with(now.keeping(historyBudgetBytes, isStored));
+        : state.with(now.withLimits(historyBudgetBytes, isStored));
   }
 
   /**
@@ -186,15 +187,15 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   @Override
   public CoordinatorDecision<GroupsState, GroupTimer> onLoaded(
       GroupsState state, ClusterImage image, long nowMs) {
-    GroupStep step = new GroupStep(keepingHistories(state, image), nowMs);
+    GroupStep step = new GroupStep(withHistoryLimits(state, image), nowMs);
     for (Group group : state.groups().values()) {
       if (group instanceof ClassicGroup classic) {
-        classic.members().values().forEach(member -> step.heard(classic, member));
+        classic.members().values().forEach(member -> step.restartSessionTimer(classic, member));
       }
-      memberships.forEach(each -> each.loaded(step, group.id(), image));
+      memberships.forEach(each -> each.startTimersAfterLoad(step, group.id(), image));
     }
-    step.timer(new GroupTimer.Expiry(), limits.expiryIntervalMs());
-    DeletedTopics.look(step, image);
+    step.setTimer(new GroupTimer.Expiry(), limits.expiryIntervalMs());
+    DeletedTopics.scheduleCleanupAfterLoad(step, image);
     extension.ifPresent(it -> it.loaded(step, image));
     return step.decision();
   }
@@ -203,7 +204,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   public CoordinatorDecision<GroupsState, GroupTimer> onTopicsDeleted(
       GroupsState state, Set<NamedTopic> topics, long nowMs) {
     GroupStep step = new GroupStep(state, nowMs);
-    DeletedTopics.deleted(step, topics);
+    DeletedTopics.onTopicsDeleted(step, topics);
     extension.ifPresent(it -> it.topicsDeleted(step, topics));
     return step.decision();
   }
@@ -212,7 +213,8 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   public CoordinatorDecision<GroupsState, GroupTimer> decide(
       GroupsState state, GroupCommand command, long waiter, ClusterImage image, long nowMs) {
     GroupStep step =
-        new GroupStep(state.histories().isStored() ? state : keepingHistories(state, image), nowMs);
+        new GroupStep(
+            state.histories().isStored() ? state : withHistoryLimits(state, image), nowMs);
     switch (command) {
       case GroupCommand.Join join -> join(step, join, waiter);
       case GroupCommand.Sync sync ->
@@ -228,11 +230,11 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
                   group -> mixedMembers.heartbeat(step, group, beat.request(), waiter),
                   () -> members.heartbeat(step, beat.request(), waiter));
       case GroupCommand.ConsumerHeartbeat beat -> {
-        return step.heartbeat(
+        return step.decideHeartbeat(
             waiter, () -> heartbeats.decide(step, beat), ConsumerHeartbeats::refusal);
       }
       case GroupCommand.StreamsHeartbeat beat -> {
-        return step.heartbeat(
+        return step.decideHeartbeat(
             waiter,
             () -> streams.decide(step, beat, image),
             e -> StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)));
@@ -251,8 +253,12 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       case GroupCommand.Commit commit -> offsets.commit(step, commit, image, waiter);
       case GroupCommand.DeleteOffsets delete -> offsets.delete(step, delete, waiter);
       case GroupCommand.DeleteGroup(String id)
-          when state.group(id, Group.class).filter(it -> !it.takesOffsets()).isPresent() -> {
-        return step.change(waiter, () -> extension.orElseThrow().deleteGroup(step, id, waiter));
+          when state
+              .group(id, Group.class)
+              .filter(it -> !it.supportsCommittedOffsets())
+              .isPresent() -> {
+        return step.decideChange(
+            waiter, () -> extension.orElseThrow().deleteGroup(step, id, waiter));
       }
       case GroupCommand.DeleteGroup delete -> offsets.deleteGroup(step, delete.group(), waiter);
     }
@@ -262,22 +268,23 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   private void join(GroupStep step, GroupCommand.Join join, long waiter) {
     String id = join.request().groupId();
     Optional<ConsumerGroup> consumer = step.state().group(id, ConsumerGroup.class);
-    if (consumer.isPresent() && !consumer.get().isVacant()) {
+    if (consumer.isPresent() && !consumer.get().hasNoMembers()) {
       mixedJoining.decide(step, consumer.get(), join, waiter);
       // The join may have replaced a static member that was the last one to use the consumer
       // protocol.
       step.state()
           .group(id, ConsumerGroup.class)
           .filter(downgrade::isDue)
-          .ifPresent(group -> downgrade.carryOut(step, group));
+          .ifPresent(group -> downgrade.downgradeToClassic(step, group));
       return;
     }
     Optional<Group> other = step.state().group(id).filter(it -> !(it instanceof ClassicGroup));
-    if (other.isPresent() && !(other.get().isVacant() && other.get().takesOffsets())) {
+    if (other.isPresent()
+        && !(other.get().hasNoMembers() && other.get().supportsCommittedOffsets())) {
       step.respond(waiter, GroupStep.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
       return;
     }
-    other.ifPresent(_ -> step.forget(id));
+    other.ifPresent(_ -> step.delete(id));
     joining.decide(step, join, waiter);
   }
 
@@ -288,20 +295,22 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     switch (timer) {
       case GroupTimer.Session(String id, String member) -> {
         ifClassic(step, id, (s, group) -> rebalance.sessionTimedOut(s, group, member));
-        memberships.forEach(each -> each.timedOut(step, id, member, GroupCause.SESSION_TIMEOUT));
+        memberships.forEach(
+            each -> each.removeTimedOutMember(step, id, member, GroupCause.SESSION_TIMEOUT));
       }
       case GroupTimer.Join(String id) -> ifClassic(step, id, rebalance::joinTimedOut);
-      case GroupTimer.Gather(String id) -> ifClassic(step, id, rebalance::gathered);
+      case GroupTimer.InitialRebalanceDelay(String id) ->
+          ifClassic(step, id, rebalance::onInitialDelayExpired);
       case GroupTimer.Sync(String id) -> ifClassic(step, id, rebalance::syncTimedOut);
       case GroupTimer.Revoke(String id, String member) ->
           memberships.forEach(each -> each.revokeTimedOut(step, id, member));
       case GroupTimer.Rejoin(String id, String member) ->
-          consumers.timedOut(step, id, member, GroupCause.REJOIN_TIMEOUT);
+          consumers.removeTimedOutMember(step, id, member, GroupCause.REJOIN_TIMEOUT);
       case GroupTimer.Resync(String id, String member) ->
-          consumers.timedOut(step, id, member, GroupCause.SYNC_TIMEOUT);
+          consumers.removeTimedOutMember(step, id, member, GroupCause.SYNC_TIMEOUT);
       case GroupTimer.Extension other -> extension.orElseThrow().expired(step, other);
-      case GroupTimer.Forget _ -> DeletedTopics.forget(step);
-      case GroupTimer.Adopt adopt -> DeletedTopics.adopt(step, adopt);
+      case GroupTimer.DeleteStaleOffsets _ -> DeletedTopics.deleteOffsetsOfDeletedTopics(step);
+      case GroupTimer.AddTopicIds adopt -> DeletedTopics.addMissingTopicIds(step, adopt);
       case GroupTimer.Expiry _ -> {
         offsets.expire(step);
         DeletedTopics.forgetNames(step);
@@ -332,6 +341,6 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   @Override
   public long backlogBytes(GroupCommand command) {
-    return GroupBytes.inBacklog(command);
+    return GroupBytes.waitingRequestBytes(command);
   }
 }

@@ -44,7 +44,7 @@ public final class GroupProgress {
    * Returns the step of the current rebalance (revoking, rejoining or assigning) for which the
    * group waits on this member, or empty if there is none.
    */
-  public static Optional<Awaited> awaited(Group group, String memberId) {
+  public static Optional<Awaited> actionAwaitedFrom(Group group, String memberId) {
     if (group instanceof EpochGroup<?, ?, ?> withEpochs) {
       return withEpochs
           .member(memberId)

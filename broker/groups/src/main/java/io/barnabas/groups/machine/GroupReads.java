@@ -40,11 +40,12 @@ public final class GroupReads {
     return state
         .offsets()
         .find(group, partition.topicPartition())
-        .filter(offset -> !DeletedTopics.isOther(offset.topicId(), partition.topicId()));
+        .filter(
+            offset -> !DeletedTopics.isForDifferentTopicId(offset.topicId(), partition.topicId()));
   }
 
   /** Returns the partitions for which the group has offsets pending in open transactions. */
-  public static Set<TopicPartition> unstable(GroupsState state, String group) {
+  public static Set<TopicPartition> partitionsWithPendingOffsets(GroupsState state, String group) {
     return state.pending().of(group);
   }
 
@@ -92,7 +93,7 @@ public final class GroupReads {
       return;
     }
     for (Map.Entry<Integer, CommittedOffset> each : numbers.entrySet()) {
-      if (!DeletedTopics.isOther(each.getValue().topicId(), id)) {
+      if (!DeletedTopics.isForDifferentTopicId(each.getValue().topicId(), id)) {
         reader.read(new TopicIdPartition(id, each.getKey(), topic), each.getValue().offset());
       }
     }
@@ -101,7 +102,9 @@ public final class GroupReads {
   private static Map<Integer, CommittedOffset> committedFor(
       Uuid topic, Map<Integer, CommittedOffset> numbers) {
     Map<Integer, CommittedOffset> committed = new TreeMap<>(numbers);
-    committed.values().removeIf(offset -> DeletedTopics.isOther(offset.topicId(), topic));
+    committed
+        .values()
+        .removeIf(offset -> DeletedTopics.isForDifferentTopicId(offset.topicId(), topic));
     return committed;
   }
 
@@ -109,7 +112,7 @@ public final class GroupReads {
    * Checks the member that fetches offsets. Returns NONE if it is valid, or if the request names no
    * member.
    */
-  public static Errors mayFetch(
+  public static Errors checkFetchingMember(
       GroupsState state, String group, Optional<String> memberId, int memberEpoch) {
     return memberId.isEmpty() && memberEpoch < 0
         ? Errors.NONE
@@ -159,6 +162,7 @@ public final class GroupReads {
 
   /**
    * Builds the ListGroups entries of the groups that match both filters.
+   *
    * @param states the group states to include, ignoring case; an empty list means all
    * @param types the group types to include, ignoring case; an empty list means all
    */
@@ -173,7 +177,7 @@ public final class GroupReads {
         listed.add(
             new ListedGroup()
                 .setGroupId(id)
-                .setProtocolType(group.purpose())
+                .setProtocolType(group.protocolTypeName())
                 .setGroupState(groupState)
                 .setGroupType(group.type()));
       }

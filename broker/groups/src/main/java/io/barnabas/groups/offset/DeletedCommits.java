@@ -47,8 +47,8 @@ final class DeletedCommits {
       ConsumerGroup group, ConsumerMember member, Map<Uuid, String> names, ClusterImage image) {
     current = member.current();
     this.names = names;
-    note(current.assigned().keySet(), image);
-    note(current.revoking().keySet(), image);
+    collectDeletedTopics(current.assigned().keySet(), image);
+    collectDeletedTopics(current.revoking().keySet(), image);
     if (!deleted.isEmpty()) {
       read = group.topics();
       for (ConsumerMember each : group.members().values()) {
@@ -63,7 +63,7 @@ final class DeletedCommits {
     }
   }
 
-  private void note(Set<PartitionId> held, ClusterImage image) {
+  private void collectDeletedTopics(Set<PartitionId> held, ClusterImage image) {
     for (PartitionId partition : held) {
       if (image.topicById(partition.topic()).isEmpty()) {
         deleted.computeIfAbsent(partition.number(), _ -> new HashSet<>()).add(partition.topic());
@@ -75,14 +75,14 @@ final class DeletedCommits {
    * Returns a predicate that is true for the partitions of a commit request whose offsets were
    * meant for a deleted topic.
    */
-  static Predicate<TopicIdPartition> in(
+  static Predicate<TopicIdPartition> staleCommitFilter(
       OffsetCommitRequestData request, GroupsState state, ClusterImage image) {
     Optional<ConsumerGroup> group = state.group(request.groupId(), ConsumerGroup.class);
     Optional<ConsumerMember> member =
         group
             .flatMap(known -> known.member(request.memberId()))
             .filter(known -> request.generationIdOrMemberEpoch() <= known.epoch());
-    return member.isEmpty() || hasAll(member.get().current(), request)
+    return member.isEmpty() || holdsAllCommittedPartitions(member.get().current(), request)
         ? _ -> false
         : new DeletedCommits(group.get(), member.get(), state.heldNames(), image)::matches;
   }
@@ -91,7 +91,7 @@ final class DeletedCommits {
    * Returns whether the member holds every partition in its commit request, which is the usual
    * case.
    */
-  private static boolean hasAll(
+  private static boolean holdsAllCommittedPartitions(
       CurrentAssignment<PartitionId> current, OffsetCommitRequestData request) {
     return request.topics().stream()
         .allMatch(topic ->

@@ -10,7 +10,7 @@ import io.barnabas.groups.state.GroupStep;
 import io.barnabas.groups.state.GroupTimer;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.groups.state.OffsetRecords;
-import io.barnabas.groups.state.PendingOffsets.Place;
+import io.barnabas.groups.state.PendingOffsets.OffsetKey;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.reports.groups.GroupCause;
@@ -42,19 +42,19 @@ public final class DeletedTopics {
    * topics were deleted before this node became the coordinator. Also schedules adding topic IDs to
    * offsets that lack them.
    */
-  public static void look(GroupStep step, ClusterImage image) {
+  public static void scheduleCleanupAfterLoad(GroupStep step, ClusterImage image) {
     Set<NamedTopic> known = new HashSet<>(step.state().offsets().topics());
     known.addAll(step.state().pending().topics());
     Set<NamedTopic> gone = new HashSet<>();
     for (NamedTopic topic : known) {
       Uuid now = image.topicIds().get(topic.name());
-      if (now == null || isOther(topic.id(), now)) {
+      if (now == null || isForDifferentTopicId(topic.id(), now)) {
         gone.add(topic);
       } else if (!topic.id().equals(now)) {
-        step.timer(new GroupTimer.Adopt(topic.name(), now, Features.release(image)), 0);
+        step.setTimer(new GroupTimer.AddTopicIds(topic.name(), now, Features.release(image)), 0);
       }
     }
-    forgetLater(step, gone);
+    scheduleOffsetDeletion(step, gone);
     keepNames(step, gone);
   }
 
@@ -64,7 +64,7 @@ public final class DeletedTopics {
    * rewritten only after the transaction ends, because the new record would supersede the
    * transaction's.
    */
-  public static void adopt(GroupStep step, GroupTimer.Adopt asked) {
+  public static void addMissingTopicIds(GroupStep step, GroupTimer.AddTopicIds asked) {
     String name = asked.topic();
     NamedTopic withoutId = new NamedTopic(name, Uuid.ZERO_UUID);
     boolean isLeft = !step.state().pending().of(withoutId).isEmpty();
@@ -74,21 +74,21 @@ public final class DeletedTopics {
         CommittedOffset offset = each.getValue();
         TopicPartition partition = new TopicPartition(name, each.getKey());
         if (!offset.topicId().equals(Uuid.ZERO_UUID)
-            || !OffsetRecords.hasTopicId(offset, asked.release())) {
+            || !OffsetRecords.canStoreTopicId(offset, asked.release())) {
           continue;
         }
         if (step.state().pending().has(group, partition)) {
           isLeft = true;
         } else if (step.isFull()) {
-          step.timer(asked, 0);
+          step.setTimer(asked, 0);
           return;
         } else {
-          step.store(group, partition, offset.of(asked.id()), asked.release());
+          step.store(group, partition, offset.withTopicId(asked.id()), asked.release());
         }
       }
     }
     if (isLeft) {
-      step.timer(asked, TRANSACTION_WAIT_MS);
+      step.setTimer(asked, TRANSACTION_WAIT_MS);
     }
   }
 
@@ -96,12 +96,12 @@ public final class DeletedTopics {
    * Returns whether an offset's topic ID differs from the given topic ID. Returns false for an
    * offset stored without a topic ID.
    */
-  public static boolean isOther(Uuid committedFor, Uuid topic) {
+  public static boolean isForDifferentTopicId(Uuid committedFor, Uuid topic) {
     return !committedFor.equals(Uuid.ZERO_UUID) && !committedFor.equals(topic);
   }
 
   /** Schedules the deletion of the committed offsets of topics that have just been deleted. */
-  public static void deleted(GroupStep step, Set<NamedTopic> topics) {
+  public static void onTopicsDeleted(GroupStep step, Set<NamedTopic> topics) {
     Set<NamedTopic> committed = new HashSet<>();
     Set<NamedTopic> pending = step.state().pending().topics();
     for (NamedTopic topic : topics) {
@@ -113,10 +113,10 @@ public final class DeletedTopics {
       }
       // From now on, offsets without an id may belong to the next topic with this name.
       for (short release = 0; release <= Features.newestRelease(); release++) {
-        step.cancel(new GroupTimer.Adopt(topic.name(), topic.id(), release));
+        step.cancelTimer(new GroupTimer.AddTopicIds(topic.name(), topic.id(), release));
       }
     }
-    forgetLater(step, committed);
+    scheduleOffsetDeletion(step, committed);
     keepNames(step, topics);
   }
 
@@ -128,7 +128,7 @@ public final class DeletedTopics {
     if (topics.isEmpty()) {
       return;
     }
-    Set<Uuid> held = held(step.state());
+    Set<Uuid> held = heldTopicIds(step.state());
     PMap<Uuid, String> names = step.state().heldNames();
     for (NamedTopic topic : topics) {
       if (held.contains(topic.id())) {
@@ -143,7 +143,7 @@ public final class DeletedTopics {
     PMap<Uuid, String> names = step.state().heldNames();
     if (!names.isEmpty()) {
       Set<Uuid> given = new HashSet<>(names.keySet());
-      given.removeAll(held(step.state()));
+      given.removeAll(heldTopicIds(step.state()));
       step.keepHeldNames(names.minusAll(given));
     }
   }
@@ -152,7 +152,7 @@ public final class DeletedTopics {
    * Returns the IDs of all topics in which a consumer group member is assigned or is revoking a
    * partition.
    */
-  private static Set<Uuid> held(GroupsState state) {
+  private static Set<Uuid> heldTopicIds(GroupsState state) {
     Set<Uuid> held = new HashSet<>();
     for (Group group : state.groups().values()) {
       if (group instanceof ConsumerGroup consumers) {
@@ -165,33 +165,33 @@ public final class DeletedTopics {
     return held;
   }
 
-  private static void forgetLater(GroupStep step, Set<NamedTopic> topics) {
+  private static void scheduleOffsetDeletion(GroupStep step, Set<NamedTopic> topics) {
     if (!topics.isEmpty()) {
-      step.keepDeleted(step.state().deleted().plusAll(topics));
-      step.timer(new GroupTimer.Forget(), 0);
+      step.setDeletedTopics(step.state().deleted().plusAll(topics));
+      step.setTimer(new GroupTimer.DeleteStaleOffsets(), 0);
     }
   }
 
   /**
    * Deletes as many offsets of deleted topics as fit into one batch, and sets a timer to continue.
    */
-  public static void forget(GroupStep step) {
+  public static void deleteOffsetsOfDeletedTopics(GroupStep step) {
     for (NamedTopic topic : step.state().deleted()) {
       for (String group : step.state().offsets().groupsOf(topic)) {
-        if (!forget(step, group, topic)) {
-          step.timer(new GroupTimer.Forget(), 0);
+        if (!deleteOffsetsOfDeletedTopics(step, group, topic)) {
+          step.setTimer(new GroupTimer.DeleteStaleOffsets(), 0);
           return;
         }
       }
-      if (!forgetPending(step, topic)) {
-        step.timer(new GroupTimer.Forget(), 0);
+      if (!supersedePendingOffsets(step, topic)) {
+        step.setTimer(new GroupTimer.DeleteStaleOffsets(), 0);
         return;
       }
       if (step.state().offsets().groupsOf(topic).isEmpty()
           && step.state().pending().of(topic).isEmpty()) {
-        step.keepDeleted(step.state().deleted().minus(topic));
+        step.setDeletedTopics(step.state().deleted().minus(topic));
       } else {
-        step.timerIfNone(new GroupTimer.Forget(), TRANSACTION_WAIT_MS);
+        step.setTimerIfAbsent(new GroupTimer.DeleteStaleOffsets(), TRANSACTION_WAIT_MS);
       }
     }
   }
@@ -201,9 +201,9 @@ public final class DeletedTopics {
    * writes a tombstone, or rewrites the offset of a recreated topic with the same name. Returns
    * false if the batch became full.
    */
-  private static boolean forgetPending(GroupStep step, NamedTopic topic) {
-    for (Place place : step.state().pending().of(topic)) {
-      if (isNeeded(step, place)) {
+  private static boolean supersedePendingOffsets(GroupStep step, NamedTopic topic) {
+    for (OffsetKey place : step.state().pending().of(topic)) {
+      if (hasPendingOffsetOfLiveTopic(step, place)) {
         continue;
       }
       if (step.isFull()) {
@@ -214,7 +214,7 @@ public final class DeletedTopics {
           .find(place.group(), place.partition())
           .ifPresentOrElse(
               newer -> step.storeAgain(place.group(), place.partition(), newer),
-              () -> step.forget(place.group(), place.partition()));
+              () -> step.delete(place.group(), place.partition()));
     }
     return true;
   }
@@ -223,19 +223,21 @@ public final class DeletedTopics {
    * Deletes one group's committed offsets for a deleted topic. Returns false if the batch became
    * full before all were deleted.
    */
-  private static boolean forget(GroupStep step, String group, NamedTopic topic) {
+  private static boolean deleteOffsetsOfDeletedTopics(
+      GroupStep step, String group, NamedTopic topic) {
     List<GroupEvent.Offset> lost = new ArrayList<>();
     boolean isDone = true;
     for (Map.Entry<Integer, CommittedOffset> each :
         step.state().offsets().of(group, topic.name()).entrySet()) {
-      Place place = new Place(group, new TopicPartition(topic.name(), each.getKey()));
-      if (each.getValue().topicId().equals(topic.id()) && !isNeeded(step, place)) {
+      OffsetKey place = new OffsetKey(group, new TopicPartition(topic.name(), each.getKey()));
+      if (each.getValue().topicId().equals(topic.id())
+          && !hasPendingOffsetOfLiveTopic(step, place)) {
         if (step.isFull()) {
           isDone = false;
           break;
         }
-        lost.add(OffsetResets.loss(step.state(), group, place.partition()));
-        step.forget(group, place.partition());
+        lost.add(OffsetResets.deletionEntry(step.state(), group, place.partition()));
+        step.delete(group, place.partition());
       }
     }
     step.history(group).offsetsChanged(GroupTrigger.of(GroupCause.TOPIC_DELETED), lost);
@@ -247,7 +249,7 @@ public final class DeletedTopics {
    * same name. Any new record with the key would supersede that offset, so the deleted topic's
    * offset stays until the transaction ends.
    */
-  private static boolean isNeeded(GroupStep step, Place place) {
+  private static boolean hasPendingOffsetOfLiveTopic(GroupStep step, OffsetKey place) {
     return step.state().pending().topics(place).stream()
         .anyMatch(topic -> !step.state().deleted().contains(topic));
   }

@@ -42,7 +42,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Commits, deletes and expires the offsets of groups. */
 public final class OffsetManager {
-  private static final long NOT_SAID = -1;
+  private static final long NO_RETENTION_TIME = -1;
   private static final int FIRST_WITH_TOPIC_IDS = 10;
 
   private final GroupLimits limits;
@@ -61,7 +61,8 @@ public final class OffsetManager {
     OffsetCommitRequestData request = command.request();
     GroupsState before = step.state();
     Function<TopicIdPartition, Errors> refusal = checkMember(step, command);
-    Predicate<TopicIdPartition> ofDeleted = DeletedCommits.in(request, step.state(), image);
+    Predicate<TopicIdPartition> ofDeleted =
+        DeletedCommits.staleCommitFilter(request, step.state(), image);
     OffsetCommitResponseData response = new OffsetCommitResponseData();
     for (OffsetCommitRequestTopic topic : request.topics()) {
       NamedTopic named = new NamedTopic(topic.name(), topic.topicId());
@@ -92,7 +93,7 @@ public final class OffsetManager {
     }
     boolean isReset =
         command.outsider().isPresent()
-            && OffsetResets.record(step, before, request, command.outsider().get());
+            && OffsetResets.recordIfReset(step, before, request, command.outsider().get());
     step.respond(waiter, isReset ? new ResetResponse(response) : response);
   }
 
@@ -110,7 +111,7 @@ public final class OffsetManager {
               : Errors.GROUP_ID_NOT_FOUND;
       return _ -> command.request().generationIdOrMemberEpoch() < 0 ? Errors.NONE : missing;
     }
-    if (!known.get().takesOffsets()) {
+    if (!known.get().supportsCommittedOffsets()) {
       return _ -> Errors.GROUP_ID_NOT_FOUND;
     }
     // Old producers do not know for which member they commit.
@@ -125,7 +126,7 @@ public final class OffsetManager {
    */
   private static Errors checkTopic(NamedTopic topic, int version, ClusterImage image) {
     Uuid now = image.topicIds().getOrDefault(topic.name(), Uuid.ZERO_UUID);
-    if (!DeletedTopics.isOther(topic.id(), now)) {
+    if (!DeletedTopics.isForDifferentTopicId(topic.id(), now)) {
       return Errors.NONE;
     }
     return version < FIRST_WITH_TOPIC_IDS
@@ -145,7 +146,7 @@ public final class OffsetManager {
       return Errors.OFFSET_METADATA_TOO_LARGE;
     }
     OptionalLong expires =
-        request.retentionTimeMs() == NOT_SAID
+        request.retentionTimeMs() == NO_RETENTION_TIME
             ? OptionalLong.empty()
             : OptionalLong.of(step.nowMs() + request.retentionTimeMs());
     TopicPartition of = new TopicPartition(topic.name(), partition.partitionIndex());
@@ -160,7 +161,7 @@ public final class OffsetManager {
     command
         .transaction()
         .ifPresentOrElse(
-            open -> step.storeIn(open, request.groupId(), of, offset, release),
+            open -> step.storeInTransaction(open, request.groupId(), of, offset, release),
             () -> step.store(request.groupId(), of, offset, release));
     return Errors.NONE;
   }
@@ -171,18 +172,19 @@ public final class OffsetManager {
     OffsetDeleteRequestData request = command.request();
     List<GroupEvent.Offset> lost = new ArrayList<>();
     OffsetDeleteResponseData response = new OffsetDeleteResponseData();
-    Optional<Group> group = step.state().group(request.groupId()).filter(Group::takesOffsets);
+    Optional<Group> group =
+        step.state().group(request.groupId()).filter(Group::supportsCommittedOffsets);
     Optional<Set<String>> subscribed = group.flatMap(Group::subscribedTopics);
     if (group.isEmpty()) {
       response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
     } else if (group.get() instanceof ClassicGroup classic
-        && !classic.isVacant()
+        && !classic.hasNoMembers()
         && !classic.isConsumerGroup()) {
       response.setErrorCode(Errors.NON_EMPTY_GROUP.code());
     } else {
       for (OffsetDeleteRequestTopic topic : request.topics()) {
         boolean inUse =
-            !group.get().isVacant()
+            !group.get().hasNoMembers()
                 && subscribed.map(topics -> topics.contains(topic.name())).orElse(true);
         response.topics().add(delete(step, request.groupId(), topic, inUse, lost));
       }
@@ -203,9 +205,9 @@ public final class OffsetManager {
         .partitions()
         .forEach(asked -> {
           TopicPartition partition = new TopicPartition(topic.name(), asked.partitionIndex());
-          if (!inUse && has(step.state(), group, partition)) {
-            lost.add(OffsetResets.loss(step.state(), group, partition));
-            step.forget(group, partition);
+          if (!inUse && hasOffset(step.state(), group, partition)) {
+            lost.add(OffsetResets.deletionEntry(step.state(), group, partition));
+            step.delete(group, partition);
           }
           Errors error = inUse ? Errors.GROUP_SUBSCRIBED_TO_TOPIC : Errors.NONE;
           response
@@ -218,7 +220,7 @@ public final class OffsetManager {
     return response;
   }
 
-  private static boolean has(GroupsState state, String group, TopicPartition partition) {
+  private static boolean hasOffset(GroupsState state, String group, TopicPartition partition) {
     return state.offsets().find(group, partition).isPresent()
         || state.pending().has(group, partition);
   }
@@ -232,14 +234,14 @@ public final class OffsetManager {
     Errors response = Errors.NONE;
     if (group.isEmpty()) {
       response = Errors.GROUP_ID_NOT_FOUND;
-    } else if (!group.get().isVacant()) {
+    } else if (!group.get().hasNoMembers()) {
       response = Errors.NON_EMPTY_GROUP;
     } else {
       Set<TopicPartition> partitions = new HashSet<>(partitionsOf(step, id));
       partitions.addAll(step.state().pending().of(id));
-      partitions.forEach(partition -> step.forget(id, partition));
-      step.forget(id);
-      step.history(id).forget();
+      partitions.forEach(partition -> step.delete(id, partition));
+      step.delete(id);
+      step.history(id).deleteHistory();
     }
     step.respond(waiter, response);
   }
@@ -264,7 +266,7 @@ public final class OffsetManager {
     Set<String> ids = step.state().ids();
     for (String id : ids) {
       if (step.isFull()) {
-        step.timer(new GroupTimer.Expiry(), 0);
+        step.setTimer(new GroupTimer.Expiry(), 0);
         return;
       }
       Group group = step.state().group(id).orElseThrow();
@@ -273,33 +275,33 @@ public final class OffsetManager {
       for (TopicPartition partition : partitionsOf(step, id)) {
         CommittedOffset offset = step.state().offsets().find(id, partition).orElseThrow();
         if (!step.isFull() && isExpired(step, group, subscribed, partition, offset)) {
-          lost.add(OffsetResets.loss(step.state(), id, partition));
-          step.forget(id, partition);
+          lost.add(OffsetResets.deletionEntry(step.state(), id, partition));
+          step.delete(id, partition);
         }
       }
       step.history(id).offsetsChanged(GroupTrigger.of(GroupCause.OFFSETS_EXPIRED), lost);
-      if (isOver(group)
+      if (isUnusedGroup(group)
           && step.state().offsets().of(id).isEmpty()
           && step.state().pending().of(id).isEmpty()) {
-        step.forget(id);
+        step.delete(id);
         step.history(id).forgetAllButExpiry();
       }
     }
     for (String id : step.state().histories().byGroup().keySet()) {
       if (step.isFull()) {
-        step.timer(new GroupTimer.Expiry(), 0);
+        step.setTimer(new GroupTimer.Expiry(), 0);
         return;
       }
       if (step.state().group(id).isEmpty()) {
         step.history(id).forgetAllButExpiry();
       }
     }
-    step.timer(new GroupTimer.Expiry(), limits.expiryIntervalMs());
+    step.setTimer(new GroupTimer.Expiry(), limits.expiryIntervalMs());
   }
 
-  private static boolean isOver(Group group) {
-    return group.isVacant()
-        && group.takesOffsets()
+  private static boolean isUnusedGroup(Group group) {
+    return group.hasNoMembers()
+        && group.supportsCommittedOffsets()
         && !(group instanceof ClassicGroup classic && !classic.pendingJoin().isEmpty());
   }
 
@@ -313,9 +315,9 @@ public final class OffsetManager {
       return false;
     }
     long since = offset.committedMs();
-    if (group.isVacant()) {
-      since = Math.max(since, leftMs(group));
-    } else if (!isSettled(group)
+    if (group.hasNoMembers()) {
+      since = Math.max(since, emptySinceMs(group));
+    } else if (!hasStableSubscription(group)
         || subscribed.map(topics -> topics.contains(partition.topic())).orElse(true)) {
       return false;
     }
@@ -328,13 +330,13 @@ public final class OffsetManager {
    * Returns the wall-clock time at which an empty classic group lost its last member, from which
    * its offsets' retention counts. Returns -1 for other groups.
    */
-  private static long leftMs(Group group) {
+  private static long emptySinceMs(Group group) {
     return group instanceof ClassicGroup classic && classic.protocolType().isPresent()
         ? classic.stateSinceMs()
         : -1;
   }
 
-  private static boolean isSettled(Group group) {
+  private static boolean hasStableSubscription(Group group) {
     return !(group instanceof ClassicGroup classic) || classic.is(State.STABLE);
   }
 }

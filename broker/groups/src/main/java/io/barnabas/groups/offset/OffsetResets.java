@@ -33,13 +33,14 @@ final class OffsetResets {
 
   /**
    * Adds a non-member's commit to the group's history if it may be a reset.
+   *
    * @param before the state before the commit was applied
    * @return whether the commit moved an offset back, or was recorded for another reason
    */
-  static boolean record(
+  static boolean recordIfReset(
       GroupStep step, GroupsState before, OffsetCommitRequestData request, GroupCommand.Client by) {
     String id = request.groupId();
-    List<GroupEvent.Offset> moved = moved(before, step.state(), request);
+    List<GroupEvent.Offset> moved = changedOffsets(before, step.state(), request);
     if (moved.isEmpty()) {
       return false;
     }
@@ -57,7 +58,7 @@ final class OffsetResets {
       GroupStep step, String id, List<GroupEvent.Offset> moved) {
     boolean goesBack = goesBack(moved);
     Group group = step.state().groups().get(id);
-    if (!goesBack && (group == null || group.purpose().isEmpty())) {
+    if (!goesBack && (group == null || group.protocolTypeName().isEmpty())) {
       return Optional.empty();
     }
     Predicate<GroupEvent> isRepeated =
@@ -72,7 +73,7 @@ final class OffsetResets {
         : Optional.of(goesBack ? GroupCause.OFFSETS_RESET : GroupCause.NON_MEMBER_COMMITTED);
   }
 
-  private static List<GroupEvent.Offset> moved(
+  private static List<GroupEvent.Offset> changedOffsets(
       GroupsState before, GroupsState after, OffsetCommitRequestData request) {
     List<GroupEvent.Offset> moved = new ArrayList<>();
     for (var topic : request.topics()) {
@@ -92,7 +93,8 @@ final class OffsetResets {
    * Builds the history entry for an offset that is about to be deleted, with its current value and
    * no new one.
    */
-  static GroupEvent.Offset loss(GroupsState state, String group, TopicPartition partition) {
+  static GroupEvent.Offset deletionEntry(
+      GroupsState state, String group, TopicPartition partition) {
     return new GroupEvent.Offset(
         partition.topic(),
         partition.partition(),

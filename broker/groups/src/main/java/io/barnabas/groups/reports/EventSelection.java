@@ -51,6 +51,7 @@ final class EventSelection {
 
   /**
    * Adds a group's matching events to the selection, decoding only those that are new enough.
+   *
    * @param partition the partition of {@code __consumer_offsets} that stores the group
    */
   void add(String group, int partition, GroupHistory history) {

@@ -88,7 +88,7 @@ public final class GroupReporters {
             (query, call) -> times.report(query, coordinator.image(), call.access())));
   }
 
-  private static Predicate<String> visible(Access access, ResourceType type) {
+  private static Predicate<String> describableFilter(Access access, ResourceType type) {
     return name -> access.allowsInListing(AclOperation.DESCRIBE, type, name);
   }
 
@@ -102,7 +102,7 @@ public final class GroupReporters {
 
   private GroupReport group(String id, Access access) {
     checkAccess(access, id);
-    Predicate<String> isVisible = visible(access, ResourceType.TOPIC);
+    Predicate<String> isVisible = describableFilter(access, ResourceType.TOPIC);
     GroupsState state = coordinator.read(id, all -> all);
     long nowMs = world.clock().wallTimeMillis();
     Optional<Group> group = state.group(id);
@@ -143,7 +143,7 @@ public final class GroupReporters {
           new GroupReport.Member(
               id,
               ageMs.stream().map(age -> nowMs - age).findAny(),
-              GroupProgress.awaited(group, id)));
+              GroupProgress.actionAwaitedFrom(group, id)));
     }
     return members;
   }
@@ -198,8 +198,8 @@ public final class GroupReporters {
 
   private SuspectsReport suspects(SuspectsQuery query, Call call) {
     Access access = call.access();
-    Predicate<String> isVisibleGroup = visible(access, ResourceType.GROUP);
-    Predicate<String> isVisibleTopic = visible(access, ResourceType.TOPIC);
+    Predicate<String> isVisibleGroup = describableFilter(access, ResourceType.GROUP);
+    Predicate<String> isVisibleTopic = describableFilter(access, ResourceType.TOPIC);
     String search = query.search().orElse("").toLowerCase(Locale.ROOT);
     long nowMs = world.clock().wallTimeMillis();
     List<Suspect> shown = new ArrayList<>();
@@ -221,22 +221,27 @@ public final class GroupReporters {
     }
     shown.sort(Suspect.WORST_FIRST);
     List<Suspect> fitting = Json.prefixThatFits(shown, 3 * MAX_LIST_BYTES);
-    boolean seesCluster = visible(access, ResourceType.CLUSTER).test(Resource.CLUSTER_NAME);
+    boolean seesCluster =
+        describableFilter(access, ResourceType.CLUSTER).test(Resource.CLUSTER_NAME);
     return new SuspectsReport(
-        nowMs, fitting, shown.size() - fitting.size(), seesCluster ? hidden : 0, leaderless());
+        nowMs,
+        fitting,
+        shown.size() - fitting.size(),
+        seesCluster ? hidden : 0,
+        leaderlessOffsetsPartitionCount());
   }
 
   private List<Suspect> suspects(GroupsState state, String search, long nowMs) {
     return state.ids().stream()
         .filter(id -> id.toLowerCase(Locale.ROOT).contains(search))
         .map(id -> state.group(id).orElseThrow())
-        .filter(group -> !SuspectDetector.isDone(state, group, lags.of(group.id()), nowMs))
+        .filter(group -> !SuspectDetector.isFinishedGroup(state, group, lags.of(group.id()), nowMs))
         .map(group -> new SuspectDetector(state, group, lags.of(group.id()), nowMs))
         .flatMap(signs -> signs.suspect(coordinator.image()).stream())
         .toList();
   }
 
-  private int leaderless() {
+  private int leaderlessOffsetsPartitionCount() {
     return (int)
         coordinator.image().topicByName(Topic.GROUP_METADATA_TOPIC_NAME).stream()
             .flatMap(topic -> topic.partitions().values().stream())
@@ -246,8 +251,8 @@ public final class GroupReporters {
 
   private GroupsReport groups(GroupsQuery query, Call call) {
     Access access = call.access();
-    Predicate<String> isVisibleGroup = visible(access, ResourceType.GROUP);
-    Predicate<String> isVisibleTopic = visible(access, ResourceType.TOPIC);
+    Predicate<String> isVisibleGroup = describableFilter(access, ResourceType.GROUP);
+    Predicate<String> isVisibleTopic = describableFilter(access, ResourceType.TOPIC);
     String search = query.search().orElse("").toLowerCase(Locale.ROOT);
     List<GroupsReport.Summary> all = new ArrayList<>();
     for (GroupsState state : coordinator.readAll(each -> each)) {
@@ -308,7 +313,10 @@ public final class GroupReporters {
     Access access = call.access();
     query.group().ifPresent(group -> checkAccess(access, group));
     Predicate<String> isWanted =
-        query.group().map(Predicate::<String>isEqual).orElse(visible(access, ResourceType.GROUP));
+        query
+            .group()
+            .map(Predicate::<String>isEqual)
+            .orElse(describableFilter(access, ResourceType.GROUP));
     EventSelection selection = new EventSelection(query);
     for (GroupsState state : coordinator.readAll(each -> each)) {
       for (var each : state.histories().byGroup().entrySet()) {
@@ -320,6 +328,6 @@ public final class GroupReporters {
         }
       }
     }
-    return selection.report(visible(access, ResourceType.TOPIC));
+    return selection.report(describableFilter(access, ResourceType.TOPIC));
   }
 }

@@ -6,8 +6,8 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.machine.GroupExtension;
 import io.barnabas.groups.machine.GroupProgress;
 import io.barnabas.groups.offset.DeletedTopics;
+import io.barnabas.groups.reports.SampledPartition.Observation;
 import io.barnabas.groups.reports.SampledPartition.Owners;
-import io.barnabas.groups.reports.SampledPartition.Seen;
 import io.barnabas.groups.state.CommittedOffset;
 import io.barnabas.groups.state.Group;
 import io.barnabas.groups.state.GroupsState;
@@ -84,6 +84,7 @@ public final class LagSampler {
 
   /**
    * Creates a sampler, which is idle until {@link #start}.
+   *
    * @param heap the memory limit for samples; groups beyond it get none
    */
   public LagSampler(
@@ -157,22 +158,23 @@ public final class LagSampler {
       for (String id : new TreeSet<>(state.ids())) {
         Group group = state.group(id).orElseThrow();
         Positions positions =
-            extended.getOrDefault(id, reader -> forEach(state, group, image, reader));
+            extended.getOrDefault(
+                id, reader -> forEachCommittedOffset(state, group, image, reader));
         long changedMs = GroupEvent.membersChangedMs(state.histories().of(id).newestFirst());
         Owners owners = new Owners(changedMs, GroupProgress.pollIntervalMs(group));
         groups.put(id, new Sampled(state, group, positions, owners));
         positions.forEach((each, _, _) -> partitions.add(each));
       }
     }
-    Map<TopicIdPartition, Ends> ends = ends(partitions, image, signal);
+    Map<TopicIdPartition, Ends> ends = fetchEndOffsets(partitions, image, signal);
     Map<String, LagSeries> next = new HashMap<>();
     Retentions retentions = new Retentions(replicas, image);
     long maxBytes = heap.limitBytes();
     long bytes = 0;
     long count = 0;
     for (Map.Entry<String, Sampled> group : groups.entrySet()) {
-      Sum sum =
-          new Sum(
+      SampleBuilder sum =
+          new SampleBuilder(
               of(group.getKey()), group.getValue().owners(), ends, world.clock().wallTimeMillis());
       group.getValue().positions().forEach(sum::add);
       LagSeries series =
@@ -201,7 +203,7 @@ public final class LagSampler {
     List<Group> all =
         coordinator.readAll(GroupsState::groups).stream()
             .flatMap(groups -> groups.values().stream())
-            .filter(group -> !group.takesOffsets())
+            .filter(group -> !group.supportsCommittedOffsets())
             .toList();
     Map<String, Positions> groups = new LinkedHashMap<>();
     int late = 0;
@@ -223,11 +225,11 @@ public final class LagSampler {
    * Passes each of a group's committed offsets to the reader, and {@code NONE} for each subscribed
    * partition without one.
    */
-  private static void forEach(
+  private static void forEachCommittedOffset(
       GroupsState state, Group group, ClusterImage image, PositionReader reader) {
     var offsets = state.offsets().of(group.id());
     Set<String> subscribed =
-        group.members().isEmpty() || !group.takesOffsets()
+        group.members().isEmpty() || !group.supportsCommittedOffsets()
             ? Set.of()
             : group.subscribedTopics().orElse(Set.of());
     Set<String> names = new TreeSet<>(offsets.keySet());
@@ -241,7 +243,7 @@ public final class LagSampler {
         CommittedOffset offset = committed.get(number);
         if (offset != null
             && offset.offset() >= 0
-            && !DeletedTopics.isOther(offset.topicId(), topic.id())) {
+            && !DeletedTopics.isForDifferentTopicId(offset.topicId(), topic.id())) {
           reader.accept(id, offset.offset(), offset.committedMs());
         } else if (isSubscribed) {
           reader.accept(id, NONE, NONE);
@@ -254,7 +256,7 @@ public final class LagSampler {
    * Returns each partition's high watermark and last stable offset, from a readable local replica
    * or else by asking the leader.
    */
-  private Map<TopicIdPartition, Ends> ends(
+  private Map<TopicIdPartition, Ends> fetchEndOffsets(
       Set<TopicIdPartition> partitions, ClusterImage image, Signal signal) {
     Map<TopicIdPartition, Ends> ends = new HashMap<>();
     Map<Integer, Set<TopicIdPartition>> elsewhere = new TreeMap<>();
@@ -271,7 +273,7 @@ public final class LagSampler {
       }
     }
     List<CompletableFuture<Map<TopicIdPartition, Ends>>> responses = new ArrayList<>();
-    elsewhere.forEach((leader, ids) -> responses.add(ask(leader, ids)));
+    elsewhere.forEach((leader, ids) -> responses.add(fetchEndOffsetsFromLeader(leader, ids)));
     responses.forEach(each -> signal.await(each, LEADER_WAIT_NANOS).ifPresent(ends::putAll));
     return ends;
   }
@@ -280,7 +282,7 @@ public final class LagSampler {
    * Asks a leader for the high watermarks and last stable offsets of partitions, and omits those
    * for which it does not return both.
    */
-  private CompletableFuture<Map<TopicIdPartition, Ends>> ask(
+  private CompletableFuture<Map<TopicIdPartition, Ends>> fetchEndOffsetsFromLeader(
       int leader, Set<TopicIdPartition> ids) {
     return replicas
         .highWatermarks(leader, ids)
@@ -299,7 +301,7 @@ public final class LagSampler {
   }
 
   /** Accumulates one group's next lag sample over its partitions. */
-  private static final class Sum {
+  private static final class SampleBuilder {
     private final LagSeries before;
     private final Owners owners;
     private final Map<TopicIdPartition, Ends> ends;
@@ -311,7 +313,7 @@ public final class LagSampler {
     private int looks;
     private boolean lacksEnd;
 
-    Sum(LagSeries before, Owners owners, Map<TopicIdPartition, Ends> ends, long nowMs) {
+    SampleBuilder(LagSeries before, Owners owners, Map<TopicIdPartition, Ends> ends, long nowMs) {
       this.before = before;
       this.owners = owners;
       this.ends = ends;
@@ -328,8 +330,9 @@ public final class LagSampler {
         lag += end == null ? 0 : Math.max(0, end.highWatermark() - offset);
       }
       if (end != null) {
-        Seen seen =
-            new Seen(nowMs, offset, committedMs, end.highWatermark(), end.lastStableOffset());
+        Observation seen =
+            new Observation(
+                nowMs, offset, committedMs, end.highWatermark(), end.lastStableOffset());
         SampledPartition last = before.tracks().get(id.topicPartition());
         tracks.put(
             id.topicPartition(),

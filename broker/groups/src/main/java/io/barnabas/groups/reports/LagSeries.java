@@ -14,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The last hour of one group's lag: the newest samples in full, and one per minute before them.
+ *
  * @param samples the samples, oldest first
  * @param beganMs the time of the first sample ever taken, even if it has been dropped
  * @param tracks the partitions that had lag at the last sample, or a recent commit

@@ -56,7 +56,8 @@ final class RecordTimes {
         query.offsets().entrySet().stream()
             .filter(it ->
                 access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, it.getKey()))
-            .flatMap(topic -> led(topic.getKey(), topic.getValue(), image).stream())
+            .flatMap(
+                topic -> positionsInLedPartitions(topic.getKey(), topic.getValue(), image).stream())
             .limit(RecordTimesQuery.MAX_PARTITIONS)
             .toList();
     if (positions.isEmpty()) {
@@ -70,7 +71,8 @@ final class RecordTimes {
         .whenComplete((_, _) -> threads.release());
   }
 
-  private List<Position> led(String topic, Map<Integer, Long> offsets, ClusterImage image) {
+  private List<Position> positionsInLedPartitions(
+      String topic, Map<Integer, Long> offsets, ClusterImage image) {
     Uuid id = image.topicIds().getOrDefault(topic, Uuid.ZERO_UUID);
     return offsets.entrySet().stream()
         .flatMap(each ->

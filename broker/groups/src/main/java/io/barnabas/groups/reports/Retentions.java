@@ -29,7 +29,7 @@ final class Retentions {
     this.image = image;
   }
 
-  boolean isNear(TopicPartition id, long waitedMs, long unreadOffsets) {
+  boolean isNearDeletion(TopicPartition id, long waitedMs, long unreadOffsets) {
     Limits limits =
         byTopic.computeIfAbsent(
             id.topic(), it -> new Limits(limit(it, "retention.ms"), limit(it, "retention.bytes")));

@@ -8,16 +8,17 @@ import java.util.OptionalLong;
 
 /**
  * A group's progress in one partition, as tracked across lag samples.
+ *
  * @param sinceMs the time of the first sample that found the current committed offset behind the
- * high watermark
+ *     high watermark
  * @param grownMs the time of the last sample that found new records
  * @param earlierEnd the high watermark at the previous sample, or {@link #NONE}
  * @param earlierLastStableOffset the last stable offset at the previous sample, or {@link #NONE}
  * @param lateCommits how many consecutive commits stopped short of records that were already
- * readable one sample earlier
+ *     readable one sample earlier
  */
 record SampledPartition(
-    Seen seen,
+    Observation seen,
     long sinceMs,
     long grownMs,
     long earlierEnd,
@@ -25,7 +26,7 @@ record SampledPartition(
     double producedPerSecond,
     double consumedPerSecond,
     int lateCommits,
-    Rhythm rhythm) {
+    CommitIntervals rhythm) {
 
   /** Marks an offset or a time as absent. */
   static final long NONE = -1;
@@ -45,11 +46,12 @@ record SampledPartition(
 
   /**
    * A group's committed offset and the partition's end offsets at one lag sample.
+   *
    * @param offset the committed offset, or {@link #NONE}, in which case the commit time is absent
-   * too
+   *     too
    * @param end the high watermark
    */
-  record Seen(long timeMs, long offset, long committedMs, long end, long lastStableOffset) {
+  record Observation(long timeMs, long offset, long committedMs, long end, long lastStableOffset) {
     boolean isBehind() {
       return Math.max(0, offset) < end;
     }
@@ -57,9 +59,10 @@ record SampledPartition(
 
   /**
    * Facts about a group's members at one lag sample.
+   *
    * @param sinceMs when the membership last changed; 0 if unknown
    * @param pollIntervalMs the members' longest {@code max.poll.interval.ms}; empty if there are no
-   * members
+   *     members
    */
   record Owners(long sinceMs, OptionalLong pollIntervalMs) {}
 
@@ -68,17 +71,17 @@ record SampledPartition(
    * and the last two intervals between such commits (0 if unknown). Neither interval is shorter
    * than the consumer's commit interval, unless a rebalance cut it short.
    */
-  record Rhythm(long movedMs, long lastMs, long earlierMs) {
+  record CommitIntervals(long movedMs, long lastMs, long earlierMs) {
     /**
      * Returns these commit intervals, or resets them if the group's members have changed since the
      * last commit, because new members may commit at another rate.
      */
-    Rhythm of(Owners owners) {
-      return movedMs < owners.sinceMs() ? new Rhythm(owners.sinceMs(), 0, 0) : this;
+    CommitIntervals of(Owners owners) {
+      return movedMs < owners.sinceMs() ? new CommitIntervals(owners.sinceMs(), 0, 0) : this;
     }
 
-    Rhythm movedAt(long timeMs) {
-      return timeMs > movedMs ? new Rhythm(timeMs, timeMs - movedMs, lastMs) : this;
+    CommitIntervals movedAt(long timeMs) {
+      return timeMs > movedMs ? new CommitIntervals(timeMs, timeMs - movedMs, lastMs) : this;
     }
 
     long patienceMs() {
@@ -86,9 +89,9 @@ record SampledPartition(
     }
   }
 
-  static SampledPartition first(Seen seen, Owners owners) {
+  static SampledPartition first(Observation seen, Owners owners) {
     long movedMs = seen.committedMs() == NONE ? seen.timeMs() : seen.committedMs();
-    Rhythm rhythm = new Rhythm(movedMs, 0, 0).of(owners);
+    CommitIntervals rhythm = new CommitIntervals(movedMs, 0, 0).of(owners);
     return new SampledPartition(seen, seen.timeMs(), seen.timeMs(), NONE, NONE, 0, 0, 0, rhythm);
   }
 
@@ -96,7 +99,7 @@ record SampledPartition(
    * Returns the tracked state updated with a new sample. In the produce and consume rates, the
    * weight of older samples halves each time.
    */
-  SampledPartition next(Seen now, Owners owners) {
+  SampledPartition next(Observation now, Owners owners) {
     if (now.offset() < seen.offset() || now.timeMs() <= seen.timeMs()) {
       return first(now, owners);
     }
@@ -112,8 +115,8 @@ record SampledPartition(
         now.end() > seen.end() ? now.timeMs() : grownMs,
         seen.end(),
         seen.lastStableOffset(),
-        faded(producedPerSecond, Math.max(0, now.end() - seen.end()), now),
-        faded(consumedPerSecond, consumed, now),
+        smoothedRate(producedPerSecond, Math.max(0, now.end() - seen.end()), now),
+        smoothedRate(consumedPerSecond, consumed, now),
         late,
         hasMoved ? rhythm.of(owners).movedAt(now.committedMs()) : rhythm.of(owners));
   }
@@ -123,12 +126,12 @@ record SampledPartition(
    * sample. The group's isolation level is unknown, so it counts as read_committed unless it
    * commits beyond the last stable offset.
    */
-  private boolean isLate(Seen now) {
+  private boolean isLate(Observation now) {
     boolean readsUncommitted = now.offset() > now.lastStableOffset();
     return now.offset() < (readsUncommitted ? earlierEnd : earlierLastStableOffset);
   }
 
-  private double faded(double perSecond, long offsets, Seen now) {
+  private double smoothedRate(double perSecond, long offsets, Observation now) {
     double weight = producedPerSecond + consumedPerSecond == 0 ? 1 : 0.5;
     return weight * offsets * 1000.0 / (now.timeMs() - seen.timeMs()) + (1 - weight) * perSecond;
   }
@@ -136,6 +139,7 @@ record SampledPartition(
   /**
    * Returns whether the partition should still be tracked. Idle partitions are dropped, so that
    * only busy groups use much heap.
+   *
    * @param isGroupBusy whether any offset of the group has moved since the last sample
    */
   boolean isWorthKeeping(boolean isGroupBusy) {
@@ -161,10 +165,10 @@ record SampledPartition(
             consumedPerSecond,
             earlierEnd == NONE ? OptionalLong.empty() : OptionalLong.of(earlierEnd),
             lateCommits >= MIN_LATE_COMMITS,
-            Optional.of(course(owners))));
+            Optional.of(classifyProgress(owners))));
   }
 
-  private Course course(Owners owners) {
+  private Course classifyProgress(Owners owners) {
     long fromMs = Math.max(sinceMs, owners.sinceMs());
     long waitedMs = seen.timeMs() - fromMs;
     long pollIntervalMs = owners.pollIntervalMs().orElse(Long.MAX_VALUE);

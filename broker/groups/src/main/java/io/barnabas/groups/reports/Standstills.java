@@ -2,7 +2,7 @@ package io.barnabas.groups.reports;
 
 import static io.barnabas.groups.reports.SampledPartition.NONE;
 
-import io.barnabas.groups.reports.SampledPartition.Seen;
+import io.barnabas.groups.reports.SampledPartition.Observation;
 import io.barnabas.groups.state.Group;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.reports.groups.GroupReport.Course;
@@ -54,7 +54,8 @@ final class Standstills {
         .forEach((id, track) -> {
           if (standstills.isRestarting(id, track)) {
             found.put(id, Course.RESTARTING);
-          } else if (standstills.isUnattended(track) && standstills.isNear(retentions, id, track)) {
+          } else if (standstills.isUnattended(track)
+              && standstills.isNearRetention(retentions, id, track)) {
             found.put(id, Course.EXPIRING);
           }
         });
@@ -62,14 +63,14 @@ final class Standstills {
   }
 
   private boolean isRestarting(TopicPartition id, SampledPartition track) {
-    Seen seen = track.seen();
+    Observation seen = track.seen();
     return seen.committedMs() != NONE
         && seen.lastStableOffset() - seen.offset() >= MIN_UNREAD_OFFSETS
-        && seen.timeMs() - standsSinceMs(track) >= GroupThresholds.STUCK_MS
+        && seen.timeMs() - unchangedSinceMs(track) >= GroupThresholds.STUCK_MS
         && restarts
             // A new coordinator has to see one of the members fail while records wait.
-            .filter(it -> standsSinceMs(track) <= it.firstMs() && track.sinceMs() <= it.lastMs())
-            .filter(it -> isRead(id, it))
+            .filter(it -> unchangedSinceMs(track) <= it.firstMs() && track.sinceMs() <= it.lastMs())
+            .filter(it -> isTopicStillConsumed(id, it))
             .isPresent();
   }
 
@@ -77,7 +78,7 @@ final class Standstills {
    * Returns the time since which the committed offset has not advanced. If the samples do not reach
    * back that far, as after a failover, the commit time is used.
    */
-  private long standsSinceMs(SampledPartition track) {
+  private long unchangedSinceMs(SampledPartition track) {
     long committedMs = track.seen().committedMs();
     boolean beganEarlier = track.sinceMs() <= series.beganMs();
     return beganEarlier && committedMs != NONE
@@ -90,7 +91,7 @@ final class Standstills {
    * former subscriptions. An empty group has no subscription, so recent commits for other topics
    * are taken as evidence that it has moved on.
    */
-  private boolean isRead(TopicPartition id, Restarts since) {
+  private boolean isTopicStillConsumed(TopicPartition id, Restarts since) {
     if (!group.members().isEmpty() && group.subscribedTopics().isPresent()) {
       return group.subscribedTopics().get().contains(id.topic());
     }
@@ -111,8 +112,10 @@ final class Standstills {
         && track.seen().committedMs() <= series.owners().sinceMs();
   }
 
-  private boolean isNear(Retentions retentions, TopicPartition id, SampledPartition track) {
-    Seen seen = track.seen();
-    return retentions.isNear(id, seen.timeMs() - standsSinceMs(track), seen.end() - seen.offset());
+  private boolean isNearRetention(
+      Retentions retentions, TopicPartition id, SampledPartition track) {
+    Observation seen = track.seen();
+    return retentions.isNearDeletion(
+        id, seen.timeMs() - unchangedSinceMs(track), seen.end() - seen.offset());
   }
 }

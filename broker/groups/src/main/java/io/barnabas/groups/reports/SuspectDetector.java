@@ -68,23 +68,23 @@ final class SuspectDetector {
    * Returns whether a group has no members, no lag and no recent series of rebalances. This cheap
    * check skips the many groups that have finished their work.
    */
-  static boolean isDone(GroupsState state, Group group, LagSeries series, long nowMs) {
+  static boolean isFinishedGroup(GroupsState state, Group group, LagSeries series, long nowMs) {
     return group.members().isEmpty()
         && !series.samples().isEmpty()
         && series.samples().getLast().partitions() > 0
         && series.lag() == 0
-        && !hasRebalanced(state.histories().of(group.id()), nowMs);
+        && !hasRepeatedRecentRebalances(state.histories().of(group.id()), nowMs);
   }
 
   Optional<Suspect> suspect(ClusterImage image) {
     if (group.members().isEmpty()) {
-      withoutMembers();
+      collectSignsWithoutMembers();
     } else {
-      withMembers(image);
+      collectSignsWithMembers(image);
     }
     addIf(Sign.OVERDUE, anyBacklog(it -> it.is(Course.RESTARTING)));
     addIf(Sign.UNSAMPLED, readsTopics() && hasUnsampledRestarts());
-    addIf(Sign.REBALANCES, hasRebalanced(history, nowMs));
+    addIf(Sign.REBALANCES, hasRepeatedRecentRebalances(history, nowMs));
     if (signs.isEmpty()) {
       return Optional.empty();
     }
@@ -98,7 +98,7 @@ final class SuspectDetector {
                 .distinct()
                 .limit(MAX_CLIENTS)
                 .collect(Collectors.toSet()),
-            marks(),
+            endOffsetsOfUncommittedPartitions(),
             uncommitted.values().stream().allMatch(Backlog::isAlive)));
   }
 
@@ -108,20 +108,21 @@ final class SuspectDetector {
     }
   }
 
-  private void withMembers(ClusterImage image) {
+  private void collectSignsWithMembers(ClusterImage image) {
     Set<String> topics = group.subscribedTopics().orElse(Set.of());
-    if (group.takesOffsets()) {
+    if (group.supportsCommittedOffsets()) {
       addIf(Sign.OVERDUE, anyBacklog(it -> it.is(Course.OVERDUE)));
       addIf(Sign.FALLS_BEHIND, fallsBehind());
       addIf(Sign.UNSAMPLED, !topics.isEmpty() && isUnsampled());
     }
-    addIf(Sign.WAITS, waits());
+    addIf(Sign.WAITS, hasLongRebalanceOrTransaction());
     addIf(Sign.MISSING_TOPIC, !image.topicIds().keySet().containsAll(topics));
     long lastCommitMs = backlogs.isEmpty() ? 0 : lastCommitMs();
     backlogs.forEach((id, backlog) -> {
       boolean isLeftBehind =
-          backlog.offset() >= 0 && lastCommitMs - fromMs(backlog) >= GroupThresholds.LEFT_BEHIND_MS;
-      if (topics.contains(id.topic()) && (hasWaited(backlog) || isLeftBehind)) {
+          backlog.offset() >= 0
+              && lastCommitMs - waitStartMs(backlog) >= GroupThresholds.LEFT_BEHIND_MS;
+      if (topics.contains(id.topic()) && (isBacklogOld(backlog) || isLeftBehind)) {
         uncommitted.put(id, backlog);
       }
     });
@@ -132,7 +133,7 @@ final class SuspectDetector {
    * Collects the signs of a problem for a group without members. Such a group may still be in use
    * by consumers that assign their own partitions.
    */
-  private void withoutMembers() {
+  private void collectSignsWithoutMembers() {
     long commitMs = lastCommitMs();
     boolean hadOutsiders = GroupEvent.isCommitByNonMember(commitMs, history.newest());
     boolean hasOutsiders =
@@ -142,13 +143,14 @@ final class SuspectDetector {
                 || anyBacklog(it -> it.is(Course.EXPECTED)));
     if (hasOutsiders) {
       addIf(Sign.FALLS_BEHIND, fallsBehind());
-      addIf(Sign.UNCOMMITTED, anyBacklog(it -> hasWaited(it) && !it.is(Course.EXPECTED)));
+      addIf(Sign.UNCOMMITTED, anyBacklog(it -> isBacklogOld(it) && !it.is(Course.EXPECTED)));
     } else if (anyBacklog(it -> it.is(Course.EXPIRING))) {
       signs.add(Sign.ABANDONED);
     } else if (hadOutsiders || !isBetweenRuns()) {
-      boolean isAbandoned = grows() || (hasHung() && (series.lag() > 0 || commitMs == 0));
+      boolean isAbandoned =
+          isLagGrowing() || (wasLastTriggerSlowPoll() && (series.lag() > 0 || commitMs == 0));
       addIf(Sign.ABANDONED, isAbandoned);
-      addIf(Sign.UNUSED, !isAbandoned && (!hadOutsiders || anyBacklog(this::hasWaited)));
+      addIf(Sign.UNUSED, !isAbandoned && (!hadOutsiders || anyBacklog(this::isBacklogOld)));
     }
   }
 
@@ -157,7 +159,8 @@ final class SuspectDetector {
    * Connect, for example.
    */
   private boolean readsTopics() {
-    return group.takesOffsets() && (hasOffsets() || group.subscribedTopics().isPresent());
+    return group.supportsCommittedOffsets()
+        && (hasOffsets() || group.subscribedTopics().isPresent());
   }
 
   private boolean hasOffsets() {
@@ -182,7 +185,7 @@ final class SuspectDetector {
             .isPresent();
   }
 
-  private boolean hasHung() {
+  private boolean wasLastTriggerSlowPoll() {
     return GroupEvent.lastTrigger(history.newestFirst()).filter(GroupEvent::isSlowPoll).isPresent();
   }
 
@@ -190,12 +193,12 @@ final class SuspectDetector {
     return backlogs.values().stream().anyMatch(matches);
   }
 
-  private long fromMs(Backlog backlog) {
+  private long waitStartMs(Backlog backlog) {
     return Math.max(backlog.sinceMs(), changedMs);
   }
 
-  private boolean hasWaited(Backlog backlog) {
-    return nowMs - fromMs(backlog) >= GroupThresholds.STUCK_MS;
+  private boolean isBacklogOld(Backlog backlog) {
+    return nowMs - waitStartMs(backlog) >= GroupThresholds.STUCK_MS;
   }
 
   private long lastCommitMs() {
@@ -206,14 +209,14 @@ final class SuspectDetector {
         .orElse(0);
   }
 
-  private boolean grows() {
+  private boolean isLagGrowing() {
     return LagTrend.of(series.samples())
         .filter(trend -> trend.direction() == LagTrend.Direction.GROWING)
         .isPresent();
   }
 
   private boolean fallsBehind() {
-    return anyBacklog(Backlog::trails) && grows();
+    return anyBacklog(Backlog::trails) && isLagGrowing();
   }
 
   private boolean isUnsampled() {
@@ -225,14 +228,14 @@ final class SuspectDetector {
                 && !backlogs.isEmpty()));
   }
 
-  private boolean waits() {
+  private boolean hasLongRebalanceOrTransaction() {
     return nowMs - history.rebalanceSinceMs().orElse(nowMs) >= GroupThresholds.REBALANCE_MS
         || state.pending().of(group.id()).stream()
             .flatMapToLong(id -> state.pending().sinceMs(group.id(), id).stream())
             .anyMatch(sinceMs -> nowMs - sinceMs >= GroupThresholds.TRANSACTION_MS);
   }
 
-  private static boolean hasRebalanced(GroupHistory history, long nowMs) {
+  private static boolean hasRepeatedRecentRebalances(GroupHistory history, long nowMs) {
     List<GroupEvent> triggers =
         history
             .newestFirst()
@@ -244,9 +247,9 @@ final class SuspectDetector {
         && nowMs - triggers.getFirst().timeMs() < GroupsReport.RECENT_MS;
   }
 
-  private Map<String, Map<Integer, Long>> marks() {
+  private Map<String, Map<Integer, Long>> endOffsetsOfUncommittedPartitions() {
     Map<String, Map<Integer, Long>> marks = new HashMap<>();
-    if (group.takesOffsets() && uncommitted.size() <= MAX_MARKS) {
+    if (group.supportsCommittedOffsets() && uncommitted.size() <= MAX_MARKS) {
       uncommitted.forEach((id, backlog) ->
           marks
               .computeIfAbsent(id.topic(), _ -> new HashMap<>())

@@ -1,6 +1,6 @@
 package io.barnabas.groups.state;
 
-import static io.barnabas.groups.state.GroupBytes.ofOwner;
+import static io.barnabas.groups.state.GroupBytes.groupOrMemberBytes;
 import static io.barnabas.groups.state.GroupBytes.ofProtocols;
 import static io.barnabas.groups.state.GroupBytes.ofText;
 import static io.barnabas.world.heap.HeapShare.bytesOf;
@@ -29,21 +29,23 @@ import org.pcollections.TreePMap;
 
 /**
  * The immutable state of a classic-protocol group, or of a group that only has committed offsets.
+ *
  * <pre>
  *   EMPTY ----- a member joins -----&gt; PREPARING
  *   PREPARING - all have joined, or the timeout ------&gt; COMPLETING, or EMPTY without members
  *   COMPLETING - the leader sends the assignment -----&gt; STABLE
  *   COMPLETING, STABLE - a member joins or leaves ----&gt; PREPARING
  * </pre>
+ *
  * @param protocolType the protocol type, such as "consumer"; empty if the group has never had
- * members
+ *     members
  * @param generation the generation ID, which rises with each rebalance
  * @param protocol the protocol chosen from those of the members
  * @param leader the ID of the member that computes the assignment
  * @param members the members by member ID
  * @param pendingJoin the IDs given to new members that have not yet joined with them
  * @param pendingSync the IDs of the members that have not yet sent SyncGroup
- * @param gathering the initial rebalance delay of a formerly empty group, while it runs
+ * @param initialDelay the initial rebalance delay of a formerly empty group, while it runs
  * @param stateSinceMs the wall-clock time of the last state change; -1 if unknown
  */
 public record ClassicGroup(
@@ -56,7 +58,7 @@ public record ClassicGroup(
     PSortedMap<String, ClassicMember> members,
     PSet<String> pendingJoin,
     PSet<String> pendingSync,
-    Optional<Gathering> gathering,
+    Optional<InitialDelay> initialDelay,
     long stateSinceMs)
     implements Group {
   static final String TYPE = "classic";
@@ -82,11 +84,12 @@ public record ClassicGroup(
   /**
    * The progress of the initial rebalance delay, in which a formerly empty group waits for more
    * members.
+   *
    * @param delayMs the length of the current wait
    * @param leftMs how much longer the delay may be extended after the current wait
    * @param hasNewcomers whether a member joined during the current wait
    */
-  public record Gathering(int delayMs, int leftMs, boolean hasNewcomers) {}
+  public record InitialDelay(int delayMs, int leftMs, boolean hasNewcomers) {}
 
   public static ClassicGroup empty(String id) {
     return new ClassicGroup(
@@ -109,7 +112,7 @@ public record ClassicGroup(
   }
 
   @Override
-  public String purpose() {
+  public String protocolTypeName() {
     return protocolType.orElse("");
   }
 
@@ -119,7 +122,7 @@ public record ClassicGroup(
   }
 
   @Override
-  public boolean isVacant() {
+  public boolean hasNoMembers() {
     return is(State.EMPTY);
   }
 
@@ -163,7 +166,8 @@ public record ClassicGroup(
     if (!command.namesMember()) {
       return Errors.UNKNOWN_MEMBER_ID;
     }
-    Errors wrong = check(request.memberId(), Optional.ofNullable(request.groupInstanceId()));
+    Errors wrong =
+        validateMemberIds(request.memberId(), Optional.ofNullable(request.groupInstanceId()));
     if (wrong != Errors.NONE) {
       return wrong;
     } else if (named != generation) {
@@ -171,7 +175,7 @@ public record ClassicGroup(
     } else if (is(State.COMPLETING) && command.transaction().isEmpty()) {
       return Errors.REBALANCE_IN_PROGRESS;
     }
-    member(request.memberId()).ifPresent(member -> step.heard(this, member));
+    member(request.memberId()).ifPresent(member -> step.restartSessionTimer(this, member));
     return Errors.NONE;
   }
 
@@ -183,9 +187,12 @@ public record ClassicGroup(
   @Override
   public long heapBytes() {
     long bytes = ofText(protocolType) + ofText(protocol);
-    bytes += pendingJoin.stream().mapToLong(GroupBytes::ofOwner).sum();
+    bytes += pendingJoin.stream().mapToLong(GroupBytes::groupOrMemberBytes).sum();
     for (ClassicMember member : members().values()) {
-      bytes += ofOwner(member.id()) + ofText(member.instanceId()) + bytesOf(member.clientId());
+      bytes +=
+          groupOrMemberBytes(member.id())
+              + ofText(member.instanceId())
+              + bytesOf(member.clientId());
       // The request of a waiting member stays in the heap, with its own copy of the group's id.
       bytes += bytesOf(id) + ofProtocols(member.protocols()) + member.assignment().size();
     }
@@ -194,7 +201,7 @@ public record ClassicGroup(
 
   @Override
   public List<CoordinatorRecord> tombstones() {
-    return List.of(ClassicRecords.gone(id));
+    return List.of(ClassicRecords.tombstone(id));
   }
 
   public boolean is(State asked) {
@@ -223,7 +230,7 @@ public record ClassicGroup(
     return pendingJoin.isEmpty() && members.values().stream().allMatch(ClassicMember::awaitsJoin);
   }
 
-  public long awaitingJoin() {
+  public long countMembersAwaitingJoin() {
     return members.values().stream().filter(ClassicMember::awaitsJoin).count();
   }
 
@@ -236,7 +243,7 @@ public record ClassicGroup(
    * Returns whether a client with this protocol type and these protocols is compatible with the
    * group's current members.
    */
-  public boolean fits(String type, Collection<Protocol> offered) {
+  public boolean supportsProtocols(String type, Collection<Protocol> offered) {
     if (is(State.EMPTY) || members.isEmpty()) {
       return !type.isEmpty() && !offered.isEmpty();
     }
@@ -281,7 +288,7 @@ public record ClassicGroup(
    * Validates a request's member ID and instance ID. Returns UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID
    * or NONE.
    */
-  public Errors check(String memberId, Optional<String> instanceId) {
+  public Errors validateMemberIds(String memberId, Optional<String> instanceId) {
     if (instanceId.isPresent()) {
       Optional<ClassicMember> known = staticMember(instanceId.get());
       if (known.isEmpty()) {
@@ -292,7 +299,7 @@ public record ClassicGroup(
     return members.containsKey(memberId) ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
   }
 
-  public ClassicGroup in(State next, long nowMs) {
+  public ClassicGroup withState(State next, long nowMs) {
     return new ClassicGroup(
         id,
         next,
@@ -303,12 +310,12 @@ public record ClassicGroup(
         members,
         pendingJoin,
         pendingSync,
-        next == State.PREPARING ? gathering : Optional.empty(),
+        next == State.PREPARING ? initialDelay : Optional.empty(),
         nowMs);
   }
 
-  public ClassicGroup withGathering(Optional<Gathering> changed) {
-    return awaiting(pendingJoin, pendingSync, changed);
+  public ClassicGroup withInitialDelay(Optional<InitialDelay> changed) {
+    return withPendingMembers(pendingJoin, pendingSync, changed);
   }
 
   public ClassicGroup nextGeneration(long nowMs) {
@@ -338,7 +345,7 @@ public record ClassicGroup(
         members,
         pendingJoin,
         pendingSync,
-        gathering,
+        initialDelay,
         stateSinceMs);
   }
 
@@ -360,7 +367,7 @@ public record ClassicGroup(
         changed,
         pendingJoin,
         pendingSync,
-        gathering,
+        initialDelay,
         stateSinceMs);
   }
 
@@ -372,7 +379,7 @@ public record ClassicGroup(
    * Returns the group with a new member. The first member sets the protocol type and becomes the
    * leader.
    */
-  public ClassicGroup adding(ClassicMember newcomer, String type) {
+  public ClassicGroup withNewMember(ClassicMember newcomer, String type) {
     return withMembers(
             members.plus(newcomer.id(), newcomer),
             leader.or(() -> Optional.of(newcomer.id())),
@@ -394,7 +401,7 @@ public record ClassicGroup(
    * Returns the group with a static member's old member ID replaced by its new one, also as leader
    * and in the pending syncs.
    */
-  public ClassicGroup replacing(String oldId, ClassicMember renamed) {
+  public ClassicGroup withReplacedMember(String oldId, ClassicMember renamed) {
     return withMembers(
             members.minus(oldId).plus(renamed.id(), renamed),
             isLeader(oldId) ? Optional.of(renamed.id()) : leader,
@@ -406,19 +413,19 @@ public record ClassicGroup(
   }
 
   public ClassicGroup withPendingJoin(PSet<String> changed) {
-    return awaiting(changed, pendingSync, gathering);
+    return withPendingMembers(changed, pendingSync, initialDelay);
   }
 
   public ClassicGroup withPendingSync(PSet<String> changed) {
-    return awaiting(pendingJoin, changed, gathering);
+    return withPendingMembers(pendingJoin, changed, initialDelay);
   }
 
   /**
    * Returns a copy of the group with the given pending joins, pending syncs and initial rebalance
    * delay.
    */
-  private ClassicGroup awaiting(
-      PSet<String> join, PSet<String> sync, Optional<Gathering> newcomers) {
+  private ClassicGroup withPendingMembers(
+      PSet<String> join, PSet<String> sync, Optional<InitialDelay> newcomers) {
     return new ClassicGroup(
         id,
         state,

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * A member of a classic-protocol group.
+ *
  * @param instanceId the group instance ID, if the member is static
  * @param rebalanceTimeoutMs how long a rebalance waits for the member to rejoin
  * @param sessionTimeoutMs how long it may go without a heartbeat
@@ -15,9 +16,9 @@ import java.util.Optional;
  * @param assignment its assignment, as serialized by the group's leader
  * @param isNew whether it has not been part of a generation yet
  * @param joinWaiter identifies its JoinGroup request that awaits a response, or is {@link
- * #NO_WAITER}
+ *     #NO_WAITER}
  * @param syncWaiter identifies its SyncGroup request that awaits a response, or is {@link
- * #NO_WAITER}
+ *     #NO_WAITER}
  */
 public record ClassicMember(
     String id,
@@ -90,7 +91,7 @@ public record ClassicMember(
    * Returns the member after its join has completed: it is no longer new, and has no waiting
    * JoinGroup request.
    */
-  public ClassicMember joined() {
+  public ClassicMember withJoinCompleted() {
     return with(assignment, false, NO_WAITER, syncWaiter);
   }
 
@@ -114,7 +115,7 @@ public record ClassicMember(
    * Returns the member updated from a new JoinGroup request, possibly with a new member ID. It
    * keeps its assignment, and has no waiting requests.
    */
-  public ClassicMember rejoining(Newcomer as) {
+  public ClassicMember updatedFromJoin(Newcomer as) {
     return new ClassicMember(
         as.id(),
         instanceId,

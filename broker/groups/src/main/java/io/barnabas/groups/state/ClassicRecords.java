@@ -53,7 +53,7 @@ public final class ClassicRecords {
   }
 
   /** The record that deletes a group. */
-  public static CoordinatorRecord gone(String group) {
+  public static CoordinatorRecord tombstone(String group) {
     return new CoordinatorRecord(new RecordKey.OfGroup(group).encode(), Optional.empty());
   }
 

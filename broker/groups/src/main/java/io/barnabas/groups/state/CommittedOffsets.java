@@ -14,6 +14,7 @@ import org.pcollections.PMap;
 /**
  * The committed offsets of all groups in one partition of {@code __consumer_offsets}, indexed by
  * group and by topic. Immutable, with cheap updates.
+ *
  * @param byGroup the offsets by group, topic name and partition number; no nested map is empty
  * @param counts the number of offsets by topic (name and ID) and group
  * @param bytes an upper estimate of their heap use
@@ -70,15 +71,16 @@ public record CommittedOffsets(
     CommittedOffset before = numbers.get(partition.partition());
     PMap<NamedTopic, PMap<String, Integer>> counted = counts;
     if (before == null || !before.topicId().equals(offset.topicId())) {
-      counted = before == null ? counts : counted(counts, topic(partition, before), group, -1);
-      counted = counted(counted, topic(partition, offset), group, 1);
+      counted =
+          before == null ? counts : withCountChanged(counts, topic(partition, before), group, -1);
+      counted = withCountChanged(counted, topic(partition, offset), group, 1);
     }
-    long moreBytes = ofOffset(offset) - (before == null ? 0 : ofOffset(before));
+    long moreBytes = offsetHeapBytes(offset) - (before == null ? 0 : offsetHeapBytes(before));
     return new CommittedOffsets(
         byGroup.plus(
             group, of(group).plus(partition.topic(), numbers.plus(partition.partition(), offset))),
         counted,
-        bytes + moreBytes + (numbers.isEmpty() ? ofTopic(group, partition.topic()) : 0));
+        bytes + moreBytes + (numbers.isEmpty() ? topicHeapBytes(group, partition.topic()) : 0));
   }
 
   CommittedOffsets without(String group, TopicPartition partition) {
@@ -93,20 +95,22 @@ public record CommittedOffsets(
             : of(group).plus(partition.topic(), left);
     return new CommittedOffsets(
         topics.isEmpty() ? byGroup.minus(group) : byGroup.plus(group, topics),
-        counted(counts, topic(partition, before.get()), group, -1),
-        bytes - ofOffset(before.get()) - (left.isEmpty() ? ofTopic(group, partition.topic()) : 0));
+        withCountChanged(counts, topic(partition, before.get()), group, -1),
+        bytes
+            - offsetHeapBytes(before.get())
+            - (left.isEmpty() ? topicHeapBytes(group, partition.topic()) : 0));
   }
 
   long bytesOfGroup(String group) {
     long sum = 0;
     for (var topic : of(group).entrySet()) {
-      sum += ofTopic(group, topic.getKey());
-      sum += topic.getValue().values().stream().mapToLong(CommittedOffsets::ofOffset).sum();
+      sum += topicHeapBytes(group, topic.getKey());
+      sum += topic.getValue().values().stream().mapToLong(CommittedOffsets::offsetHeapBytes).sum();
     }
     return sum;
   }
 
-  private static long ofOffset(CommittedOffset offset) {
+  private static long offsetHeapBytes(CommittedOffset offset) {
     return OFFSET_BYTES + bytesOf(offset.metadata());
   }
 
@@ -114,7 +118,7 @@ public record CommittedOffsets(
    * Estimates the heap bytes of the map entries for one group and topic. The names count twice,
    * because each of the two indexes may have its own copy.
    */
-  private static long ofTopic(String group, String topic) {
+  private static long topicHeapBytes(String group, String topic) {
     return TOPIC_BYTES + 2 * (bytesOf(group) + bytesOf(topic));
   }
 
@@ -122,7 +126,7 @@ public record CommittedOffsets(
     return new NamedTopic(partition.topic(), offset.topicId());
   }
 
-  private static PMap<NamedTopic, PMap<String, Integer>> counted(
+  private static PMap<NamedTopic, PMap<String, Integer>> withCountChanged(
       PMap<NamedTopic, PMap<String, Integer>> before, NamedTopic topic, String group, int more) {
     PMap<String, Integer> groups = before.getOrDefault(topic, HashTreePMap.empty());
     int count = groups.getOrDefault(group, 0) + more;

@@ -38,6 +38,7 @@ public final class EventRecorder {
 
   /**
    * Records that a classic group has started a rebalance.
+   *
    * @param goesOn whether the previous rebalance was incomplete, so that this one extends it
    */
   public void rebalanceStarted(int oldGeneration, boolean goesOn, GroupTrigger trigger) {
@@ -51,7 +52,7 @@ public final class EventRecorder {
   private GroupHistory rebalancing(boolean goesOn) {
     return goesOn && isRebalancing()
         ? history()
-        : history().rebalancing(OptionalLong.of(step.nowMs()));
+        : history().withRebalanceStart(OptionalLong.of(step.nowMs()));
   }
 
   /** Records that a member was removed or replaced without starting a new rebalance. */
@@ -63,26 +64,26 @@ public final class EventRecorder {
    * Remembers the member that the current rebalance last waited for, which is named when the
    * rebalance completes.
    */
-  public void waitedFor(MemberName member) {
+  public void recordAwaitedMember(MemberName member) {
     if (isRebalancing()) {
-      step.keep(group, history().waitingFor(member));
+      step.updateInMemory(group, history().withAwaitedMember(member));
     }
   }
 
   /**
    * Records that the current rebalance has completed, with its duration and the number of members.
    */
-  public void stabilized(int generation, int members) {
+  public void recordRebalanceCompleted(int generation, int members) {
     GroupHistory history = history();
     long tookMs = Math.max(0, step.nowMs() - history.rebalanceSinceMs().orElse(step.nowMs()));
     GroupTrigger end =
         new GroupTrigger(
             GroupCause.REBALANCE_COMPLETED,
-            history.late(),
+            history.lastAwaitedMember(),
             Optional.empty(),
             OptionalLong.of(tookMs));
     add(
-        history.rebalancing(OptionalLong.empty()),
+        history.withRebalanceStart(OptionalLong.empty()),
         Kind.STABILIZED,
         generation,
         end,
@@ -126,7 +127,7 @@ public final class EventRecorder {
   }
 
   /** Deletes the group's history, because the group was deleted. */
-  public void forget() {
+  public void deleteHistory() {
     if (step.state().histories().byGroup().containsKey(group)) {
       step.store(group, GroupHistory.NONE);
     }

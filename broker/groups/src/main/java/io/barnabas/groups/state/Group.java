@@ -25,18 +25,18 @@ public interface Group {
    * Returns the group's protocol type, such as "consumer", or an empty string for a classic group
    * that never had members.
    */
-  String purpose();
+  String protocolTypeName();
 
   Map<String, ?> members();
 
   /** Whether the group has no members. Then it may be deleted, or change its type. */
-  boolean isVacant();
+  boolean hasNoMembers();
 
   /**
    * Whether the group may have committed offsets. If not, it belongs to the {@code GroupExtension},
    * and never expires or changes its type.
    */
-  default boolean takesOffsets() {
+  default boolean supportsCommittedOffsets() {
     return true;
   }
 

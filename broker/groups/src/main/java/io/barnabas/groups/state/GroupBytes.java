@@ -56,7 +56,7 @@ public final class GroupBytes {
    * Estimates the heap bytes that a JoinGroup or SyncGroup request retains while it waits for other
    * members. Returns 0 for other commands.
    */
-  public static long inBacklog(GroupCommand command) {
+  public static long waitingRequestBytes(GroupCommand command) {
     return switch (command) {
       case GroupCommand.Join join -> ofRequest(join.request()) + bytesOf(join.client().id());
       case GroupCommand.Sync sync -> ofRequest(sync.request());
@@ -139,10 +139,10 @@ public final class GroupBytes {
   }
 
   private static long of(Group group) {
-    return ofOwner(group.id()) + group.heapBytes();
+    return groupOrMemberBytes(group.id()) + group.heapBytes();
   }
 
-  public static long ofOwner(String id) {
+  public static long groupOrMemberBytes(String id) {
     return OWNER_BYTES + COPIES_OF_ID * bytesOf(id);
   }
 

@@ -27,16 +27,17 @@ public sealed interface GroupCommand {
   /**
    * The command for a JoinGroup request. It yields a JoinGroupResponseData when the join phase
    * completes.
-   * @param needsKnownId whether a new member must first get its ID with MEMBER_ID_REQUIRED
-   * @param takesAssignmentAsItIs whether the client supports SkipAssignment
+   *
+   * @param requiresKnownMemberId whether a new member must first get its ID with MEMBER_ID_REQUIRED
+   * @param supportsSkipAssignment whether the client supports SkipAssignment
    * @param uniquePart the random suffix for a new member's ID
    * @param image the metadata image in which to look up subscribed topics
    */
   record Join(
       JoinGroupRequestData request,
       Client client,
-      boolean needsKnownId,
-      boolean takesAssignmentAsItIs,
+      boolean requiresKnownMemberId,
+      boolean supportsSkipAssignment,
       String uniquePart,
       ClusterImage image)
       implements GroupCommand {}
@@ -44,11 +45,12 @@ public sealed interface GroupCommand {
   /**
    * The command for a ConsumerGroupHeartbeat request. It yields a
    * ConsumerGroupHeartbeatResponseData.
+   *
    * @param version the version of the request
    * @param uniquePart the ID for a new member that sends none
    * @param image the metadata image in which to look up subscribed topics
    * @param matches the topics that the member's regular expression matches, if they were searched
-   * in advance
+   *     in advance
    * @param isVisible tests whether the client may describe a topic name
    */
   record ConsumerHeartbeat(
@@ -63,6 +65,7 @@ public sealed interface GroupCommand {
 
   /**
    * The command for a StreamsGroupHeartbeat request. It yields a {@link StreamsResult}.
+   *
    * @param request a request that has passed {@link StreamsChecks#check}
    * @param topology the request's parsed topology, if it has one
    */
@@ -104,9 +107,10 @@ public sealed interface GroupCommand {
 
   /**
    * The command to commit offsets. It yields an OffsetCommitResponseData.
+   *
    * @param request the request, with both the name and the ID of each topic filled in
    * @param version the OffsetCommit version; for a transactional commit, the version with the same
-   * error codes
+   *     error codes
    * @param transaction the transaction, if the commit is transactional
    * @param outsider the client, if it is not a member and the commit is not transactional
    */

@@ -33,7 +33,7 @@ public final class GroupStep {
    * The size limit for the records of background work, such as expiry, in one step. It is small
    * enough for a topic with a low batch size limit.
    */
-  private static final long MAX_UNASKED_BYTES = 16 * 1024;
+  private static final long MAX_BACKGROUND_BYTES = 16 * 1024;
 
   private final long nowMs;
   private final List<CoordinatorRecord> records = new ArrayList<>();
@@ -67,7 +67,7 @@ public final class GroupStep {
    * continue in a later batch.
    */
   public boolean isFull() {
-    return bytes >= MAX_UNASKED_BYTES;
+    return bytes >= MAX_BACKGROUND_BYTES;
   }
 
   private void add(CoordinatorRecord record) {
@@ -87,24 +87,24 @@ public final class GroupStep {
    * Runs a heartbeat's logic and returns the decision with its response. If the logic throws an
    * ApiException, all changes are discarded and the response is the refusal.
    */
-  public CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
+  public CoordinatorDecision<GroupsState, GroupTimer> decideHeartbeat(
       long waiter, Supplier<Object> decide, Function<ApiException, Object> refusal) {
-    return refusable(waiter, () -> respond(waiter, decide.get()), refusal);
+    return decideOrRefuse(waiter, () -> respond(waiter, decide.get()), refusal);
   }
 
   /**
    * Runs a change and returns the decision. If the change throws an ApiException, it is discarded
    * and the response is the matching {@code Errors} value.
    */
-  public CoordinatorDecision<GroupsState, GroupTimer> change(long waiter, Runnable decide) {
-    return refusable(waiter, decide, Errors::forException);
+  public CoordinatorDecision<GroupsState, GroupTimer> decideChange(long waiter, Runnable decide) {
+    return decideOrRefuse(waiter, decide, Errors::forException);
   }
 
   /**
    * Runs a command's logic and returns the decision. If the logic throws an ApiException, returns a
    * decision that changes nothing and responds with the refusal.
    */
-  private CoordinatorDecision<GroupsState, GroupTimer> refusable(
+  private CoordinatorDecision<GroupsState, GroupTimer> decideOrRefuse(
       long waiter, Runnable decide, Function<ApiException, Object> refusal) {
     GroupsState before = state;
     try {
@@ -125,12 +125,12 @@ public final class GroupStep {
     return new EventRecorder(this, group);
   }
 
-  void keep(String group, GroupHistory history) {
+  void updateInMemory(String group, GroupHistory history) {
     state = state.with(state.histories().with(group, history));
   }
 
   void store(String group, GroupHistory history) {
-    keep(group, history);
+    updateInMemory(group, history);
     if (state.histories().isStored()) {
       histories = histories.isEmpty() ? new LinkedHashMap<>() : histories;
       CoordinatorRecord record = HistoryRecords.of(group, history);
@@ -147,7 +147,7 @@ public final class GroupStep {
    * Updates the group in memory without writing a record, so the change is lost when the
    * coordinator changes.
    */
-  public void keep(Group group) {
+  public void updateInMemory(Group group) {
     state = state.with(group);
   }
 
@@ -163,31 +163,32 @@ public final class GroupStep {
     return changed;
   }
 
-  public void keep(GroupsState.Extension changed) {
+  public void updateInMemory(GroupsState.Extension changed) {
     state = state.with(changed);
   }
 
   public void write(GroupsState.Extension changed, CoordinatorRecord record) {
-    keep(changed);
+    updateInMemory(changed);
     add(record);
   }
 
   /**
    * Deletes a group with tombstones and cancels its rebalance timers. Its committed offsets remain.
    */
-  public void forget(String group) {
+  public void delete(String group) {
     Group known = state.groups().get(group);
     if (known != null) {
       state = state.without(group);
       known.tombstones().forEach(this::add);
-      cancel(new GroupTimer.Join(group));
-      cancel(new GroupTimer.Gather(group));
-      cancel(new GroupTimer.Sync(group));
+      cancelTimer(new GroupTimer.Join(group));
+      cancelTimer(new GroupTimer.InitialRebalanceDelay(group));
+      cancelTimer(new GroupTimer.Sync(group));
     }
   }
 
   /**
    * Stores a committed offset in the state and appends its record.
+   *
    * @param release the level of {@code barnabas.version}, which determines the record format
    */
   public void store(String group, TopicPartition partition, CommittedOffset offset, short release) {
@@ -201,7 +202,7 @@ public final class GroupStep {
    * Stores an offset that counts if its transaction commits. All records of the step are in this
    * transaction.
    */
-  public void storeIn(
+  public void storeInTransaction(
       OpenTransaction open,
       String group,
       TopicPartition partition,
@@ -223,16 +224,16 @@ public final class GroupStep {
    * so that the same nodes can read it.
    */
   public void storeAgain(String group, TopicPartition partition, CommittedOffset offset) {
-    store(group, partition, offset, OffsetRecords.release(offset));
+    store(group, partition, offset, OffsetRecords.minFeatureLevelFor(offset));
   }
 
-  public void forget(String group, TopicPartition partition) {
+  public void delete(String group, TopicPartition partition) {
     state = state.without(group, partition);
-    add(OffsetRecords.gone(group, partition));
+    add(OffsetRecords.tombstone(group, partition));
   }
 
   /** Sets, in memory only, the deleted topics whose offsets remain to be deleted. */
-  public void keepDeleted(PSet<NamedTopic> topics) {
+  public void setDeletedTopics(PSet<NamedTopic> topics) {
     state = state.withDeleted(topics);
   }
 
@@ -270,16 +271,16 @@ public final class GroupStep {
   }
 
   /** Starts a timer, or restarts it if it is already running. */
-  public void timer(GroupTimer timer, long delayMs) {
+  public void setTimer(GroupTimer timer, long delayMs) {
     effects.add(new Effect.SetTimer<>(timer, delayMs));
   }
 
   /** Sets a timer, unless it runs. */
-  public void timerIfNone(GroupTimer timer, long delayMs) {
+  public void setTimerIfAbsent(GroupTimer timer, long delayMs) {
     effects.add(new Effect.StartTimer<>(timer, delayMs));
   }
 
-  public void cancel(GroupTimer timer) {
+  public void cancelTimer(GroupTimer timer) {
     effects.add(new Effect.CancelTimer<>(timer));
   }
 
@@ -287,13 +288,13 @@ public final class GroupStep {
    * Cancels a member's timers for revoking, rejoining and syncing. Its session timer keeps running.
    */
   public void cancelDeadlines(String group, String member) {
-    cancel(new GroupTimer.Revoke(group, member));
-    cancel(new GroupTimer.Rejoin(group, member));
-    cancel(new GroupTimer.Resync(group, member));
+    cancelTimer(new GroupTimer.Revoke(group, member));
+    cancelTimer(new GroupTimer.Rejoin(group, member));
+    cancelTimer(new GroupTimer.Resync(group, member));
   }
 
   /** Restarts a classic member's session timer. */
-  public void heard(ClassicGroup group, ClassicMember member) {
-    timer(new GroupTimer.Session(group.id(), member.id()), member.sessionTimeoutMs());
+  public void restartSessionTimer(ClassicGroup group, ClassicMember member) {
+    setTimer(new GroupTimer.Session(group.id(), member.id()), member.sessionTimeoutMs());
   }
 }

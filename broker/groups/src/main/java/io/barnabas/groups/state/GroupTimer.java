@@ -13,7 +13,7 @@ public sealed interface GroupTimer {
   /**
    * The initial rebalance delay, in which a formerly empty classic group waits for more members.
    */
-  record Gather(String group) implements GroupTimer {}
+  record InitialRebalanceDelay(String group) implements GroupTimer {}
 
   /** The timeout within which a classic group's members must send SyncGroup. */
   record Sync(String group) implements GroupTimer {}
@@ -31,13 +31,14 @@ public sealed interface GroupTimer {
   record Resync(String group, String member) implements GroupTimer {}
 
   /** The timer that deletes the next batch of offsets of deleted topics. */
-  record Forget() implements GroupTimer {}
+  record DeleteStaleOffsets() implements GroupTimer {}
 
   /**
    * The timer that adds a topic's ID to the next batch of offsets stored without one.
+   *
    * @param release the level of {@code barnabas.version}, which determines the record format
    */
-  record Adopt(String topic, Uuid id, short release) implements GroupTimer {}
+  record AddTopicIds(String topic, Uuid id, short release) implements GroupTimer {}
 
   /** A timer of the {@code GroupExtension}. */
   non-sealed interface Extension extends GroupTimer {}

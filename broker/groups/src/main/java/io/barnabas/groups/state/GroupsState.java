@@ -2,8 +2,8 @@ package io.barnabas.groups.state;
 
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.groups.history.GroupHistories;
+import io.barnabas.groups.state.PendingOffsets.OffsetKey;
 import io.barnabas.groups.state.PendingOffsets.Pending;
-import io.barnabas.groups.state.PendingOffsets.Place;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -17,11 +17,12 @@ import org.pcollections.PSet;
 /**
  * The state of all groups and offsets in one partition of {@code __consumer_offsets}. Immutable,
  * with cheap updates.
+ *
  * @param groups the groups that have or had members
  * @param pending the offsets of open transactions
  * @param deleted the deleted topics whose offsets remain to be deleted; kept only in memory
  * @param heldNames the names of deleted topics whose partitions consumers still hold, by topic ID;
- * kept only in memory
+ *     kept only in memory
  */
 public record GroupsState(
     PMap<String, Group> groups,
@@ -91,7 +92,7 @@ public record GroupsState(
     return new GroupsState(
         groups,
         offsets.with(group, partition, offset),
-        pending.overwritten(new Place(group, partition), Long.MAX_VALUE),
+        pending.withSuperseded(new OffsetKey(group, partition), Long.MAX_VALUE),
         deleted,
         heldNames,
         histories,
@@ -103,7 +104,7 @@ public record GroupsState(
     return new GroupsState(
         groups,
         offsets.without(group, partition),
-        pending.without(new Place(group, partition)),
+        pending.without(new OffsetKey(group, partition)),
         deleted,
         heldNames,
         histories,
@@ -119,7 +120,7 @@ public record GroupsState(
     return new GroupsState(
         groups,
         offsets,
-        pending.with(producerId, new Place(group, partition), offset),
+        pending.with(producerId, new OffsetKey(group, partition), offset),
         deleted,
         heldNames,
         histories,
@@ -130,16 +131,16 @@ public record GroupsState(
    * Returns the state after a producer's transaction ends: its pending offsets become committed
    * offsets on commit, and are dropped on abort.
    */
-  public GroupsState ended(long producerId, boolean commits) {
+  public GroupsState withTransactionEnded(long producerId, boolean commits) {
     CommittedOffsets committed = offsets;
     PendingOffsets left = pending;
-    for (Place place : pending.of(producerId)) {
+    for (OffsetKey place : pending.of(producerId)) {
       Optional<Pending> counts = commits ? left.find(producerId, place) : Optional.empty();
       left = left.without(producerId, place);
       if (counts.isPresent()) {
         CommittedOffset offset = counts.get().offset().orElseThrow();
         committed = committed.with(place.group(), place.partition(), offset);
-        left = left.overwritten(place, counts.get().number());
+        left = left.withSuperseded(place, counts.get().number());
       }
     }
     return new GroupsState(groups, committed, left, deleted, heldNames, histories, extension);

@@ -12,6 +12,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Encodes and decodes committed offsets in Kafka's OffsetCommitValue format.
+ *
  * <p>Versions 0 to 4 are read, and version 4 is written, with a client-specified expiry time in a
  * tagged field that Kafka and the first release of Barnabas ignore. Those two write version 1 for
  * such an offset, which has no topic ID. So does this release while the feature level allows nodes
@@ -39,13 +40,14 @@ public final class OffsetRecords {
 
   /**
    * Builds the record for a committed offset.
+   *
    * @param release the level of {@code barnabas.version}, which selects a format that all nodes can
-   * read completely
+   *     read completely
    */
   public static CoordinatorRecord of(
       String group, TopicPartition partition, CommittedOffset offset, short release) {
     FieldWriter value =
-        hasTopicId(offset, release)
+        canStoreTopicId(offset, release)
             ? inNewestVersion(offset)
             : inVersion1(offset, offset.expiresMs().orElse(NEVER));
     return new CoordinatorRecord(
@@ -56,13 +58,13 @@ public final class OffsetRecords {
    * Returns the lowest level of {@code barnabas.version} whose record format can hold all fields of
    * the offset.
    */
-  static short release(CommittedOffset offset) {
+  static short minFeatureLevelFor(CommittedOffset offset) {
     boolean fitsVersion1 =
         offset.topicId().equals(Uuid.ZERO_UUID) && offset.leaderEpoch() == NO_EPOCH;
     return offset.expiresMs().isEmpty() || fitsVersion1 ? 0 : FIRST_WITH_EXPIRY_TAG;
   }
 
-  public static boolean hasTopicId(CommittedOffset offset, short release) {
+  public static boolean canStoreTopicId(CommittedOffset offset, short release) {
     return release >= FIRST_WITH_EXPIRY_TAG || offset.expiresMs().isEmpty();
   }
 
@@ -93,7 +95,7 @@ public final class OffsetRecords {
   }
 
   /** The record that deletes an offset. */
-  public static CoordinatorRecord gone(String group, TopicPartition partition) {
+  public static CoordinatorRecord tombstone(String group, TopicPartition partition) {
     return new CoordinatorRecord(
         new RecordKey.OfOffset(group, partition).encode(), Optional.empty());
   }

@@ -20,6 +20,7 @@ import org.pcollections.PSet;
 /**
  * The offsets written in open transactions. Each takes effect when its transaction commits, unless
  * a later record has the same key, because compaction would keep only the later one. Immutable.
+ *
  * @param byGroup the offsets by group, partition and producer ID; no nested map is empty
  * @param byProducer the groups and partitions for which each producer has offsets; no set is empty
  * @param added the number of offsets added so far, which orders them as in the log
@@ -27,7 +28,7 @@ import org.pcollections.PSet;
  */
 public record PendingOffsets(
     PMap<String, PMap<TopicPartition, PMap<Long, Pending>>> byGroup,
-    PMap<Long, PSet<Place>> byProducer,
+    PMap<Long, PSet<OffsetKey>> byProducer,
     long added,
     long bytes) {
   /** The estimated heap use of one pending offset and its map entries, excluding strings. */
@@ -36,10 +37,11 @@ public record PendingOffsets(
   static final PendingOffsets NONE =
       new PendingOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0, 0);
 
-  public record Place(String group, TopicPartition partition) {}
+  public record OffsetKey(String group, TopicPartition partition) {}
 
   /**
    * An offset in an open transaction.
+   *
    * @param number a sequence number that rises in log order
    * @param offset the offset, or empty once a later record with the same key has superseded it
    */
@@ -52,7 +54,7 @@ public record PendingOffsets(
 
   /** Returns the partitions for which the group has offsets in open transactions. */
   public Set<TopicPartition> of(String group) {
-    return at(group).keySet();
+    return pendingFor(group).keySet();
   }
 
   /**
@@ -60,27 +62,27 @@ public record PendingOffsets(
    * there is none.
    */
   public OptionalLong sinceMs(String group, TopicPartition partition) {
-    return at(new Place(group, partition)).values().stream()
+    return pendingFor(new OffsetKey(group, partition)).values().stream()
         .flatMap(pending -> pending.offset().stream())
         .mapToLong(CommittedOffset::committedMs)
         .min();
   }
 
   public boolean has(String group, TopicPartition partition) {
-    return at(group).containsKey(partition);
+    return pendingFor(group).containsKey(partition);
   }
 
-  private PMap<TopicPartition, PMap<Long, Pending>> at(String group) {
+  private PMap<TopicPartition, PMap<Long, Pending>> pendingFor(String group) {
     return Objects.requireNonNullElse(byGroup.get(group), HashTreePMap.empty());
   }
 
-  private PMap<Long, Pending> at(Place place) {
+  private PMap<Long, Pending> pendingFor(OffsetKey place) {
     return Objects.requireNonNullElse(
-        at(place.group()).get(place.partition()), HashTreePMap.empty());
+        pendingFor(place.group()).get(place.partition()), HashTreePMap.empty());
   }
 
   /** The partitions for which a producer's transaction has offsets. */
-  public Set<Place> of(long producerId) {
+  public Set<OffsetKey> of(long producerId) {
     return Objects.requireNonNullElse(byProducer.get(producerId), HashTreePSet.empty());
   }
 
@@ -88,8 +90,8 @@ public record PendingOffsets(
    * Returns the producer's pending offset for a group and partition, unless it has none or a later
    * record has superseded it.
    */
-  Optional<Pending> find(long producerId, Place place) {
-    return Optional.ofNullable(at(place).get(producerId))
+  Optional<Pending> find(long producerId, OffsetKey place) {
+    return Optional.ofNullable(pendingFor(place).get(producerId))
         .filter(pending -> pending.offset().isPresent());
   }
 
@@ -102,7 +104,7 @@ public record PendingOffsets(
   }
 
   /** Returns the groups and partitions that have a pending, not superseded offset for the topic. */
-  public List<Place> of(NamedTopic topic) {
+  public List<OffsetKey> of(NamedTopic topic) {
     return byProducer.entrySet().stream()
         .flatMap(producer ->
             producer.getValue().stream()
@@ -115,13 +117,13 @@ public record PendingOffsets(
    * Returns the topics of the pending, not superseded offsets of one group and partition. They
    * share a name, but may differ in ID if the topic was recreated.
    */
-  public List<NamedTopic> topics(Place place) {
-    return at(place).keySet().stream()
+  public List<NamedTopic> topics(OffsetKey place) {
+    return pendingFor(place).keySet().stream()
         .flatMap(producerId -> topic(producerId, place).stream())
         .toList();
   }
 
-  private Optional<NamedTopic> topic(long producerId, Place place) {
+  private Optional<NamedTopic> topic(long producerId, OffsetKey place) {
     return find(producerId, place)
         .flatMap(Pending::offset)
         .map(offset -> new NamedTopic(place.partition().topic(), offset.topicId()));
@@ -129,28 +131,30 @@ public record PendingOffsets(
 
   // --- changes
 
-  PendingOffsets with(long producerId, Place place, CommittedOffset offset) {
-    PSet<Place> places = byProducer.getOrDefault(producerId, HashTreePSet.empty());
+  PendingOffsets with(long producerId, OffsetKey place, CommittedOffset offset) {
+    PSet<OffsetKey> places = byProducer.getOrDefault(producerId, HashTreePSet.empty());
     Pending pending = new Pending(added, Optional.of(offset));
     return new PendingOffsets(
-        put(place, at(place).plus(producerId, pending)),
+        put(place, pendingFor(place).plus(producerId, pending)),
         byProducer.plus(producerId, places.plus(place)),
         added + 1,
-        bytes + ofOffset(place, pending) - ofOffset(place, at(place).get(producerId)));
+        bytes
+            + offsetHeapBytes(place, pending)
+            - offsetHeapBytes(place, pendingFor(place).get(producerId)));
   }
 
   /**
    * Returns a copy in which the pending offsets of a group and partition with a sequence number
    * below the given one are marked as superseded.
    */
-  PendingOffsets overwritten(Place place, long below) {
-    PMap<Long, Pending> changed = at(place);
+  PendingOffsets withSuperseded(OffsetKey place, long below) {
+    PMap<Long, Pending> changed = pendingFor(place);
     long freedBytes = 0;
-    for (Map.Entry<Long, Pending> each : at(place).entrySet()) {
+    for (Map.Entry<Long, Pending> each : pendingFor(place).entrySet()) {
       if (each.getValue().number() < below) {
         Pending replaced = new Pending(each.getValue().number(), Optional.empty());
         changed = changed.plus(each.getKey(), replaced);
-        freedBytes += ofOffset(place, each.getValue()) - ofOffset(place, replaced);
+        freedBytes += offsetHeapBytes(place, each.getValue()) - offsetHeapBytes(place, replaced);
       }
     }
     return changed.isEmpty()
@@ -162,33 +166,34 @@ public record PendingOffsets(
    * Returns a copy without any producer's pending offset for the group and partition, as after a
    * tombstone.
    */
-  PendingOffsets without(Place place) {
+  PendingOffsets without(OffsetKey place) {
     PendingOffsets left = this;
-    for (long producerId : at(place).keySet()) {
+    for (long producerId : pendingFor(place).keySet()) {
       left = left.without(producerId, place);
     }
     return left;
   }
 
-  PendingOffsets without(long producerId, Place place) {
-    PSet<Place> places = byProducer.getOrDefault(producerId, HashTreePSet.empty()).minus(place);
+  PendingOffsets without(long producerId, OffsetKey place) {
+    PSet<OffsetKey> places = byProducer.getOrDefault(producerId, HashTreePSet.empty()).minus(place);
     return new PendingOffsets(
-        put(place, at(place).minus(producerId)),
+        put(place, pendingFor(place).minus(producerId)),
         places.isEmpty() ? byProducer.minus(producerId) : byProducer.plus(producerId, places),
         added,
-        bytes - ofOffset(place, at(place).get(producerId)));
+        bytes - offsetHeapBytes(place, pendingFor(place).get(producerId)));
   }
 
   long bytesOfGroup(String group) {
     long sum = 0;
     for (TopicPartition partition : of(group)) {
-      Place place = new Place(group, partition);
-      sum += at(place).values().stream().mapToLong(each -> ofOffset(place, each)).sum();
+      OffsetKey place = new OffsetKey(group, partition);
+      sum +=
+          pendingFor(place).values().stream().mapToLong(each -> offsetHeapBytes(place, each)).sum();
     }
     return sum;
   }
 
-  private static long ofOffset(Place place, @Nullable Pending pending) {
+  private static long offsetHeapBytes(OffsetKey place, @Nullable Pending pending) {
     if (pending == null) {
       return 0;
     }
@@ -198,11 +203,11 @@ public record PendingOffsets(
   }
 
   private PMap<String, PMap<TopicPartition, PMap<Long, Pending>>> put(
-      Place place, PMap<Long, Pending> changed) {
+      OffsetKey place, PMap<Long, Pending> changed) {
     PMap<TopicPartition, PMap<Long, Pending>> partitions =
         changed.isEmpty()
-            ? at(place.group()).minus(place.partition())
-            : at(place.group()).plus(place.partition(), changed);
+            ? pendingFor(place.group()).minus(place.partition())
+            : pendingFor(place.group()).plus(place.partition(), changed);
     return partitions.isEmpty()
         ? byGroup.minus(place.group())
         : byGroup.plus(place.group(), partitions);

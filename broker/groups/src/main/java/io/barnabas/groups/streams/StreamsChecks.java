@@ -76,21 +76,21 @@ public final class StreamsChecks {
     require(!isBlank(request.instanceId()), "The instance id must not be empty.");
     require(!isBlank(request.rackId()), "The rack id must not be empty.");
     int epoch = request.memberEpoch();
-    require(epoch >= EpochMember.AWAY, "The member epoch must not be less than -2.");
+    require(epoch >= EpochMember.STATIC_LEAVE_EPOCH, "The member epoch must not be less than -2.");
     require(
-        epoch != EpochMember.AWAY || request.instanceId() != null,
+        epoch != EpochMember.STATIC_LEAVE_EPOCH || request.instanceId() != null,
         "Only a member with an instance id can leave for a while.");
     long lists =
         Stream.of(request.activeTasks(), request.standbyTasks(), request.warmupTasks())
             .filter(Objects::nonNull)
             .count();
     require(lists == 0 || lists == 3, "A heartbeat has all three lists of tasks, or none.");
-    boolean joins = epoch == EpochMember.JOINS;
+    boolean joins = epoch == EpochMember.JOIN_EPOCH;
     require(joins == (request.topology() != null), "A member sends its topology only to join.");
     if (joins) {
       require(request.rebalanceTimeoutMs() >= 0, "A member needs a rebalance timeout to join.");
       require(
-          owned(request).filter(Set::isEmpty).isPresent(),
+          reportedTasks(request).filter(Set::isEmpty).isPresent(),
           "A member must say that it has no tasks when it joins.");
     }
   }
@@ -135,7 +135,7 @@ public final class StreamsChecks {
    * Returns the tasks that a heartbeat reports as running, or empty if it has no task lists.
    * Warm-up tasks count as standby tasks.
    */
-  static Optional<Set<Task>> owned(StreamsGroupHeartbeatRequestData request) {
+  static Optional<Set<Task>> reportedTasks(StreamsGroupHeartbeatRequestData request) {
     if (request.activeTasks() == null) {
       return Optional.empty();
     }
@@ -165,7 +165,7 @@ public final class StreamsChecks {
     boolean hasMissedResponse =
         said == current.previousEpoch()
             && owned.filter(current.assigned().keySet()::containsAll).isPresent();
-    if (said != EpochMember.JOINS && said != current.epoch() && !hasMissedResponse) {
+    if (said != EpochMember.JOIN_EPOCH && said != current.epoch() && !hasMissedResponse) {
       throw new FencedMemberEpochException(
           "The member is in epoch %s, not in %s: it must give up its tasks and join again."
               .formatted(current.epoch(), said));
@@ -175,7 +175,7 @@ public final class StreamsChecks {
   /** Refuses tasks that the topology does not have, unless the member got them from the group. */
   static void checkTasks(TopicPlan.Ready plan, StreamsMember member, Set<Task> owned) {
     List<Task> strange =
-        owned.stream().filter(task -> member.current().since(task).isEmpty()).toList();
+        owned.stream().filter(task -> member.current().assignmentEpochOf(task).isEmpty()).toList();
     if (strange.isEmpty()) {
       return;
     }

@@ -1,7 +1,7 @@
 package io.barnabas.groups.streams;
 
+import static io.barnabas.groups.state.GroupBytes.groupOrMemberBytes;
 import static io.barnabas.groups.state.GroupBytes.ofAssignment;
-import static io.barnabas.groups.state.GroupBytes.ofOwner;
 import static io.barnabas.groups.state.GroupBytes.ofTargets;
 import static io.barnabas.groups.state.GroupBytes.ofText;
 import static io.barnabas.groups.state.GroupBytes.ofTexts;
@@ -25,6 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The immutable state of a Kafka Streams group (KIP-1071), in which the coordinator assigns tasks.
+ *
  * @param application the topology; empty only while the group's records are being replayed
  * @param endpoints a hash of the members' endpoints and their tasks, see {@link StreamsEndpoints}
  */
@@ -34,7 +35,7 @@ public record StreamsGroup(
     Optional<Application> application,
     Work work,
     int endpoints,
-    Passing passing)
+    TransientState transientState)
     implements EpochGroup<StreamsGroup, StreamsMember, Task> {
   /** The type of these groups in requests and responses, and also their protocol type. */
   static final String TYPE = "streams";
@@ -50,9 +51,10 @@ public record StreamsGroup(
 
   /**
    * A streams group's topology in parsed and serialized form.
+   *
    * @param serialized the value of the topology's record, without the description
    * @param description the serialized description of its processors, see {@link
-   * TopologyDescriptions}
+   *     TopologyDescriptions}
    */
   record Application(Topology topology, Bytes serialized, Optional<Bytes> description) {
     Application with(Bytes newDescription) {
@@ -66,6 +68,7 @@ public record StreamsGroup(
 
   /**
    * Summarizes the set of tasks at the current group epoch, to detect when it changes.
+   *
    * @param planHash the hash of the tasks plus the number of standby replicas
    * @param isReady whether all topics of the topology existed with the right partition counts
    */
@@ -73,6 +76,7 @@ public record StreamsGroup(
 
   /**
    * The tasks that a topology yields with one version of the metadata image, cached.
+   *
    * @param hash the hash of the tasks
    * @param inputPartitions the total number of partitions in all input topics
    */
@@ -81,31 +85,32 @@ public record StreamsGroup(
   /**
    * The part of a streams group's state that is kept only in memory. It is reset when the
    * coordinator changes or no member is running.
+   *
    * @param gathersSinceMs when the first member joined; present until the first assignment is
-   * computed
+   *     computed
    * @param stoppedBy the member that has requested the shutdown of the whole application
    */
-  public record Passing(
+  public record TransientState(
       Optional<Planned> planned, Optional<Long> gathersSinceMs, Optional<String> stoppedBy) {
-    public static final Passing NONE =
-        new Passing(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final TransientState NONE =
+        new TransientState(Optional.empty(), Optional.empty(), Optional.empty());
 
-    Passing with(Planned newest) {
-      return new Passing(Optional.of(newest), gathersSinceMs, stoppedBy);
+    TransientState with(Planned newest) {
+      return new TransientState(Optional.of(newest), gathersSinceMs, stoppedBy);
     }
 
-    Passing gathering(Optional<Long> sinceMs) {
-      return new Passing(planned, sinceMs, stoppedBy);
+    TransientState gathering(Optional<Long> sinceMs) {
+      return new TransientState(planned, sinceMs, stoppedBy);
     }
 
-    Passing stopping(String member) {
-      return new Passing(planned, gathersSinceMs, stoppedBy.or(() -> Optional.of(member)));
+    TransientState stopping(String member) {
+      return new TransientState(planned, gathersSinceMs, stoppedBy.or(() -> Optional.of(member)));
     }
   }
 
   static StreamsGroup empty(String id) {
     return new StreamsGroup(
-        id, Core.empty(FIRST_EPOCH), Optional.empty(), new Work(0, false), 0, Passing.NONE);
+        id, Core.empty(FIRST_EPOCH), Optional.empty(), new Work(0, false), 0, TransientState.NONE);
   }
 
   @Override
@@ -115,12 +120,12 @@ public record StreamsGroup(
 
   @Override
   public String stateText() {
-    return isVacant() || work.isReady() ? EpochGroup.super.stateText() : "NotReady";
+    return hasNoMembers() || work.isReady() ? EpochGroup.super.stateText() : "NotReady";
   }
 
   @Override
   public Optional<Set<String>> subscribedTopics() {
-    return Optional.of(readers().keySet());
+    return Optional.of(subtopologyByInputTopic().keySet());
   }
 
   @Override
@@ -134,7 +139,8 @@ public record StreamsGroup(
     bytes += application.map(Application::heapBytes).orElse(0L);
     for (StreamsMember member : members().values()) {
       StreamsMember.Metadata sent = member.metadata();
-      bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.client().id());
+      bytes +=
+          groupOrMemberBytes(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.client().id());
       bytes += ofText(sent.rackId()) + bytesOf(sent.process());
       bytes += ofText(sent.endpoint().map(StreamsMember.Endpoint::host));
       bytes += ofTexts(sent.tags().keySet()) + ofTexts(sent.tags().values());
@@ -153,13 +159,13 @@ public record StreamsGroup(
       StreamsMember member, GroupCommand.Commit command, Errors stale) {
     int named = command.request().generationIdOrMemberEpoch();
     return partition -> {
-      String subtopology = readers().get(partition.topic());
+      String subtopology = subtopologyByInputTopic().get(partition.topic());
       boolean isAllowed =
           subtopology == null
               ? named == member.epoch()
               : member
                   .current()
-                  .since(new Task(Task.Role.ACTIVE, subtopology, partition.partition()))
+                  .assignmentEpochOf(new Task(Task.Role.ACTIVE, subtopology, partition.partition()))
                   .filter(since -> since <= named && named <= member.epoch())
                   .isPresent();
       return isAllowed ? Errors.NONE : stale;
@@ -171,7 +177,8 @@ public record StreamsGroup(
    * temporarily.
    */
   boolean isStopped() {
-    return members().values().stream().allMatch(each -> each.epoch() == EpochMember.AWAY);
+    return members().values().stream()
+        .allMatch(each -> each.epoch() == EpochMember.STATIC_LEAVE_EPOCH);
   }
 
   Optional<Topology> topology() {
@@ -179,7 +186,7 @@ public record StreamsGroup(
   }
 
   /** For each topic that the group reads, the id of the subtopology that reads it. */
-  Map<String, String> readers() {
+  Map<String, String> subtopologyByInputTopic() {
     return topology().map(Topology::readers).orElse(Map.of());
   }
 
@@ -204,8 +211,8 @@ public record StreamsGroup(
    */
   private static void removeHeld(Set<Task> held, boolean isNear, Set<Task> wanted) {
     for (Task task : held.size() < wanted.size() ? held : List.copyOf(wanted)) {
-      Task active = task.as(Task.Role.ACTIVE);
-      Task standby = task.as(Task.Role.STANDBY);
+      Task active = task.withRole(Task.Role.ACTIVE);
+      Task standby = task.withRole(Task.Role.STANDBY);
       if (isNear && (held.contains(active) || held.contains(standby))) {
         wanted.remove(active);
         wanted.remove(standby);
@@ -217,20 +224,20 @@ public record StreamsGroup(
 
   // --- changes
 
-  StreamsGroup running(Optional<Application> other) {
-    return new StreamsGroup(id, core, other, work, endpoints, Passing.NONE);
+  StreamsGroup withApplication(Optional<Application> other) {
+    return new StreamsGroup(id, core, other, work, endpoints, TransientState.NONE);
   }
 
   public StreamsGroup with(Work next) {
-    return new StreamsGroup(id, core, application, next, endpoints, passing);
+    return new StreamsGroup(id, core, application, next, endpoints, transientState);
   }
 
   @Override
   public StreamsGroup with(Core<StreamsMember, Task> next) {
-    return new StreamsGroup(id, next, application, work, endpoints, passing);
+    return new StreamsGroup(id, next, application, work, endpoints, transientState);
   }
 
-  public StreamsGroup with(Passing next) {
+  public StreamsGroup with(TransientState next) {
     return new StreamsGroup(id, core, application, work, endpoints, next);
   }
 
@@ -246,7 +253,7 @@ public record StreamsGroup(
   }
 
   private StreamsGroup withEndpoints(int hash) {
-    return new StreamsGroup(id, core, application, work, hash, passing);
+    return new StreamsGroup(id, core, application, work, hash, transientState);
   }
 
   private int endpointsWithout(String memberId) {

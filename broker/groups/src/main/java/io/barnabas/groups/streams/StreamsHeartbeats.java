@@ -37,40 +37,41 @@ public final class StreamsHeartbeats {
   public StreamsResult decide(
       GroupStep step, GroupCommand.StreamsHeartbeat command, ClusterImage image) {
     StreamsGroupHeartbeatRequestData request = command.request();
-    boolean joins = request.memberEpoch() == EpochMember.JOINS;
-    StreamsGroup group = members.group(step, request.groupId(), joins, _ -> Optional.empty());
+    boolean joins = request.memberEpoch() == EpochMember.JOIN_EPOCH;
+    StreamsGroup group =
+        members.findOrCreateGroup(step, request.groupId(), joins, _ -> Optional.empty());
     if (request.memberEpoch() < 0) {
       return leave(step, group, request);
     }
-    Optional<Set<Task>> owned = StreamsChecks.owned(request);
+    Optional<Set<Task>> owned = StreamsChecks.reportedTasks(request);
     if (joins) {
       group = withTopology(step, group, command);
       group = members.admit(step, group, request);
     } else {
       StreamsChecks.checkEpoch(
-          StreamsMembership.known(group, request), request.memberEpoch(), owned);
+          StreamsMembership.requireMember(group, request), request.memberEpoch(), owned);
     }
     if (group.topology().isEmpty()) {
       throw new FencedMemberEpochException(
           "The group has no topology: the member must join again.");
     }
-    return heartbeat(step, stopping(group, request), command, owned, image);
+    return heartbeat(step, applyShutdownRequest(group, request), command, owned, image);
   }
 
-  private static StreamsGroup stopping(
+  private static StreamsGroup applyShutdownRequest(
       StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
     return request.shutdownApplication()
-        ? group.with(group.passing().stopping(request.memberId()))
+        ? group.with(group.transientState().stopping(request.memberId()))
         : group;
   }
 
   private StreamsResult leave(
       GroupStep step, StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
-    StreamsMember member = StreamsMembership.known(group, request);
-    if (request.memberEpoch() == EpochMember.AWAY) {
-      members.away(step, stopping(group, request), member);
+    StreamsMember member = StreamsMembership.requireMember(group, request);
+    if (request.memberEpoch() == EpochMember.STATIC_LEAVE_EPOCH) {
+      members.markTemporarilyLeft(step, applyShutdownRequest(group, request), member);
     } else {
-      members.remove(step, stopping(group, request), member, GroupCause.MEMBER_LEFT);
+      members.remove(step, applyShutdownRequest(group, request), member, GroupCause.MEMBER_LEFT);
     }
     return new StreamsResult(
         new StreamsGroupHeartbeatResponseData()
@@ -95,15 +96,15 @@ public final class StreamsHeartbeats {
         group = members.removeAll(step, group);
         Bytes serialized = StreamsRecords.serialize(command.request().topology());
         var application = new StreamsGroup.Application(sent, serialized, Optional.empty());
-        group = group.running(Optional.of(application));
+        group = group.withApplication(Optional.of(application));
         step.write(group, StreamsRecords.topology(group.id(), serialized, Optional.empty()));
       } else if (sent.epoch() >= running.get().epoch()) {
         throw new InvalidRequestException(
             "The group runs another topology: stop all its members before you start this one.");
       }
     }
-    return group.isVacant()
-        ? group.with(group.passing().gathering(Optional.of(step.nowMs())))
+    return group.hasNoMembers()
+        ? group.with(group.transientState().gathering(Optional.of(step.nowMs())))
         : group;
   }
 
@@ -119,9 +120,11 @@ public final class StreamsHeartbeats {
     StreamsMember member = was.with(merged(was.metadata(), request, command.client()));
     StreamsGroup group = before;
     if (known.isEmpty() || !member.metadata().equals(was.metadata())) {
-      group = step.write(group.with(member), StreamsRecords.FORMAT.member(group.id(), member));
+      group =
+          step.write(
+              group.with(member), StreamsRecords.FORMAT.memberMetadataRecord(group.id(), member));
     }
-    StreamsGroup.Planned planned = StreamsMembership.planned(group, image);
+    StreamsGroup.Planned planned = StreamsMembership.planFor(group, image);
     if (planned.plan() instanceof TopicPlan.Ready ready && owned.isPresent()) {
       StreamsChecks.checkTasks(ready, member, owned.get());
     }
@@ -129,18 +132,18 @@ public final class StreamsHeartbeats {
     boolean isOther =
         known.isEmpty() || !member.metadata().process().equals(was.metadata().process());
     group =
-        members.advance(
+        members.beginEpochIfChanged(
             step,
             group,
             planned,
             settings.standbys(),
             isOther ? Optional.of(member) : Optional.empty());
-    group = members.retarget(step, group, planned.plan(), settings);
+    group = members.updateTargetAssignment(step, group, planned.plan(), settings);
     group = members.reconcile(step, group, member, owned);
-    step.timer(new GroupTimer.Session(group.id(), member.id()), settings.sessionTimeoutMs());
+    step.setTimer(new GroupTimer.Session(group.id(), member.id()), settings.sessionTimeoutMs());
     long delayMs = StreamsMembership.delayMs(step, group, settings);
     return new StreamsResponses(group, planned.plan(), settings, delayMs)
-        .to(request, was, owned, image);
+        .buildResponse(request, was, owned, image);
   }
 
   /**

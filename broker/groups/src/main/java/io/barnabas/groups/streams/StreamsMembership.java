@@ -43,10 +43,11 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
 
   /**
    * Returns the existing member that sent a heartbeat other than a join.
+   *
    * @throws org.apache.kafka.common.errors.ApiException if the member is unknown or its instance ID
-   * was fenced
+   *     was fenced
    */
-  static StreamsMember known(StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
+  static StreamsMember requireMember(StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
     Optional<String> instanceId = Optional.ofNullable(request.instanceId());
     Optional<StreamsMember> byId = group.member(request.memberId());
     if (byId.isPresent()
@@ -63,9 +64,10 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
 
   /**
    * Checks that a member may join. A returning static member replaces its earlier incarnation.
+   *
    * @return the group, which does not contain the member yet if it is new
    * @throws org.apache.kafka.common.errors.ApiException if the group is full or the instance ID is
-   * in use
+   *     in use
    */
   StreamsGroup admit(GroupStep step, StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
     String id = request.memberId();
@@ -80,18 +82,22 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
       }
       return group;
     }
-    if (before.get().epoch() != EpochMember.AWAY || group.member(id).isPresent()) {
+    if (before.get().epoch() != EpochMember.STATIC_LEAVE_EPOCH || group.member(id).isPresent()) {
       throw new UnreleasedInstanceIdException(
           "The member %s still has the instance id %s."
               .formatted(before.get().id(), request.instanceId()));
     }
-    return replace(step, group, before.get(), id);
+    return replaceStaticMember(step, group, before.get(), id);
   }
 
   /** Marks a static member as temporarily gone. It keeps its tasks until its session expires. */
-  void away(GroupStep step, StreamsGroup group, StreamsMember member) {
-    StreamsMember gone = member.with(member.current().stopped(EpochMember.AWAY, EpochMember.AWAY));
-    step.keep(afterShutdown(move(step, group, gone)));
+  void markTemporarilyLeft(GroupStep step, StreamsGroup group, StreamsMember member) {
+    StreamsMember gone =
+        member.with(
+            member
+                .current()
+                .stopped(EpochMember.STATIC_LEAVE_EPOCH, EpochMember.STATIC_LEAVE_EPOCH));
+    step.updateInMemory(resetIfStopped(storeCurrentAssignment(step, group, gone)));
   }
 
   @Override
@@ -99,15 +105,15 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
       GroupStep step, StreamsGroup group, GroupTrigger trigger) {
     boolean isReady = group.work().isReady() && group.topology().isPresent();
     return Optional.of(
-        afterShutdown(group).with(new StreamsGroup.Work(group.work().planHash(), isReady)));
+        resetIfStopped(group).with(new StreamsGroup.Work(group.work().planHash(), isReady)));
   }
 
   /**
    * Clears the group's in-memory state, including a shutdown request, once no member is running, so
    * that the application can start again.
    */
-  private static StreamsGroup afterShutdown(StreamsGroup group) {
-    return group.isStopped() ? group.with(StreamsGroup.Passing.NONE) : group;
+  private static StreamsGroup resetIfStopped(StreamsGroup group) {
+    return group.isStopped() ? group.with(StreamsGroup.TransientState.NONE) : group;
   }
 
   /** Removes all members, each with an epoch of its own, and returns the group without them. */
@@ -126,9 +132,9 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
    * Returns the tasks or missing topics of the group's topology for the given metadata image,
    * reusing the result cached for that image version.
    */
-  static StreamsGroup.Planned planned(StreamsGroup group, ClusterImage image) {
+  static StreamsGroup.Planned planFor(StreamsGroup group, ClusterImage image) {
     return group
-        .passing()
+        .transientState()
         .planned()
         .filter(last -> last.imageVersion() == image.version())
         .orElseGet(() -> {
@@ -138,7 +144,7 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
             fields.compactString(each.subtopology()).int32(each.count());
           }
           int partitions =
-              group.readers().keySet().stream()
+              group.subtopologyByInputTopic().keySet().stream()
                   .flatMap(topic -> image.topicByName(topic).stream())
                   .mapToInt(topic -> topic.partitions().size())
                   .sum();
@@ -153,25 +159,26 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
   /**
    * Begins a new group epoch if a member has joined, or the tasks or the number of standby replicas
    * have changed.
+   *
    * @param joined the member, if it is new or now runs in another process
    */
-  StreamsGroup advance(
+  StreamsGroup beginEpochIfChanged(
       GroupStep step,
       StreamsGroup before,
       StreamsGroup.Planned planned,
       int standbys,
       Optional<StreamsMember> joined) {
-    StreamsGroup group = before.with(before.passing().with(planned));
+    StreamsGroup group = before.with(before.transientState().with(planned));
     var work =
         new StreamsGroup.Work(planned.hash() + standbys, planned.plan() instanceof TopicPlan.Ready);
     if (joined.isEmpty() && work.equals(group.work())) {
-      step.keep(group);
+      step.updateInMemory(group);
       return group;
     }
     GroupTrigger trigger =
         joined
             .map(member -> GroupTrigger.of(GroupCause.MEMBER_JOINED, member.name()))
-            .orElseGet(() -> GroupTrigger.of(changeOf(group.work(), work, planned)));
+            .orElseGet(() -> GroupTrigger.of(causeOfTaskChange(group.work(), work, planned)));
     return beginEpoch(step, group.with(work), trigger);
   }
 
@@ -180,7 +187,7 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
    * standby replicas. The stored hash is the plan's hash plus that number, so the two can be told
    * apart.
    */
-  private static GroupCause changeOf(
+  private static GroupCause causeOfTaskChange(
       StreamsGroup.Work before, StreamsGroup.Work after, StreamsGroup.Planned planned) {
     long standbysBefore = before.planHash() - planned.hash();
     boolean isSamePlan =
@@ -195,17 +202,17 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
     if (!group.needsTargets()) {
       return 0;
     }
-    Optional<Long> sinceMs = group.passing().gathersSinceMs();
+    Optional<Long> sinceMs = group.transientState().gathersSinceMs();
     return Math.max(
-        sinceMs.map(ms -> leftMs(step, ms, settings.initialDelayMs())).orElse(0L),
-        leftMs(step, group.core().assignedMs(), settings.assignmentIntervalMs()));
+        sinceMs.map(ms -> remainingWaitMs(step, ms, settings.initialDelayMs())).orElse(0L),
+        remainingWaitMs(step, group.core().assignedMs(), settings.assignmentIntervalMs()));
   }
 
   /**
    * Recomputes the group's target assignment if it is outdated and no delay remains. The targets
    * are empty while topics are missing.
    */
-  StreamsGroup retarget(
+  StreamsGroup updateTargetAssignment(
       GroupStep step, StreamsGroup group, TopicPlan plan, StreamsSettings settings) {
     if (!group.needsTargets() || delayMs(step, group, settings) > 0) {
       return group;
@@ -215,9 +222,9 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
             .map(it ->
                 new TaskAssignor.Member(it.id(), it.metadata().process(), group.targetOf(it.id())))
             .toList();
-    return assign(
+    return storeTargetAssignment(
         step,
-        group.with(group.passing().gathering(Optional.empty())),
+        group.with(group.transientState().gathering(Optional.empty())),
         TaskAssignor.assign(members, tasksOf(plan), settings.standbys()),
         // Empty targets move no tasks, so the first real ones need not wait.
         plan instanceof TopicPlan.Ready ? step.nowMs() : 0);
@@ -226,6 +233,7 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
   /**
    * Advances a member's current assignment as far as possible towards its target assignment, and
    * returns the updated group.
+   *
    * @param owned the tasks that the member runs, if the heartbeat reports them
    */
   StreamsGroup reconcile(
@@ -239,18 +247,18 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
       return group;
     }
     CurrentAssignment<Task> next =
-        now.towards(
+        now.stepTowards(
             group.targetOf(member.id()),
             epoch,
             hasStopped,
             wanted -> group.removeHeld(member, wanted),
-            task -> task.role().noted(epoch));
+            task -> task.role().epochToStore(epoch));
     if (!next.isRevoking() && now.epoch() == epoch) {
       // The member may still have missed the response with which this epoch began.
       next =
           new CurrentAssignment<>(
               epoch, now.previousEpoch(), next.state(), next.assigned(), next.revoking());
     }
-    return next.equals(now) ? group : move(step, group, member.with(next));
+    return next.equals(now) ? group : storeCurrentAssignment(step, group, member.with(next));
   }
 }

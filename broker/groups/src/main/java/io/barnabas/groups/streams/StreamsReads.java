@@ -109,11 +109,11 @@ public final class StreamsReads {
 
   private static Assignment assignment(Set<Task> tasks) {
     return new Assignment()
-        .setActiveTasks(listed(tasks, Task.Role.ACTIVE))
-        .setStandbyTasks(listed(tasks, Task.Role.STANDBY));
+        .setActiveTasks(toTaskIds(tasks, Task.Role.ACTIVE))
+        .setStandbyTasks(toTaskIds(tasks, Task.Role.STANDBY));
   }
 
-  private static List<TaskIds> listed(Set<Task> tasks, Task.Role role) {
+  private static List<TaskIds> toTaskIds(Set<Task> tasks, Task.Role role) {
     return Task.bySubtopology(tasks, role).entrySet().stream()
         .map(each -> new TaskIds().setSubtopologyId(each.getKey()).setPartitions(each.getValue()))
         .toList();

@@ -115,8 +115,8 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   /** Writes the lists of active, standby and warm-up tasks. There are no warm-up tasks. */
   @Override
   protected void writeTarget(FieldWriter out, Set<Task> tasks) {
-    withoutEpochs(out, Task.bySubtopology(tasks, Task.Role.ACTIVE));
-    withoutEpochs(out, Task.bySubtopology(tasks, Task.Role.STANDBY));
+    writeTasksWithoutEpochs(out, Task.bySubtopology(tasks, Task.Role.ACTIVE));
+    writeTasksWithoutEpochs(out, Task.bySubtopology(tasks, Task.Role.STANDBY));
     out.compactCount(0);
   }
 
@@ -131,11 +131,12 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
     active.forEach((id, numbers) ->
         writeNumbers(
             out.compactString(id), numbers, n -> new Task(Task.Role.ACTIVE, id, n), tasks));
-    withoutEpochs(out, Task.bySubtopology(tasks.keySet(), Task.Role.STANDBY));
+    writeTasksWithoutEpochs(out, Task.bySubtopology(tasks.keySet(), Task.Role.STANDBY));
     out.compactCount(0);
   }
 
-  private static void withoutEpochs(FieldWriter out, SortedMap<String, List<Integer>> tasks) {
+  private static void writeTasksWithoutEpochs(
+      FieldWriter out, SortedMap<String, List<Integer>> tasks) {
     out.compactCount(tasks.size());
     tasks.forEach((id, numbers) -> out.compactString(id).compactInts(numbers).varint(0));
   }
@@ -151,7 +152,9 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
       for (int left = in.count(); left > 0; left--) {
         String id = in.string();
         readNumbers(
-            in, otherwise, (n, epoch) -> tasks.put(new Task(role, id, n), role.noted(epoch)));
+            in,
+            otherwise,
+            (n, epoch) -> tasks.put(new Task(role, id, n), role.epochToStore(epoch)));
       }
     }
     return tasks;
@@ -176,9 +179,9 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   }
 
   @Override
-  protected StreamsGroup replayOwn(
+  protected StreamsGroup replayTypeSpecificRecord(
       StreamsGroup group, FieldReader key, Optional<ByteBuffer> value) {
-    return group.running(value.flatMap(StreamsRecords::application));
+    return group.withApplication(value.flatMap(StreamsRecords::application));
   }
 
   /**

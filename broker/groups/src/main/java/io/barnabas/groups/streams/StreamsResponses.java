@@ -39,10 +39,11 @@ record StreamsResponses(
 
   /**
    * Builds the response to a streams heartbeat.
+   *
    * @param before the member's state before the heartbeat
    * @param owned the tasks that the member runs, if the request reports them
    */
-  StreamsResult to(
+  StreamsResult buildResponse(
       StreamsGroupHeartbeatRequestData request,
       StreamsMember before,
       Optional<Set<Task>> owned,
@@ -60,15 +61,15 @@ record StreamsResponses(
             .setAcceptableRecoveryLag(ACCEPTABLE_RECOVERY_LAG)
             .setStatus(statuses(member, topology))
             .setEndpointInformationEpoch(endpointsEpoch());
-    boolean joins = request.memberEpoch() == EpochMember.JOINS;
+    boolean joins = request.memberEpoch() == EpochMember.JOIN_EPOCH;
     Set<Task> tasks = member.current().assigned().keySet();
     // A member that runs other tasks may have missed a response.
     if (joins
         || !tasks.equals(before.current().assigned().keySet())
         || owned.filter(running -> !running.equals(tasks)).isPresent()) {
       response
-          .setActiveTasks(listed(tasks, Task.Role.ACTIVE))
-          .setStandbyTasks(listed(tasks, Task.Role.STANDBY))
+          .setActiveTasks(toTaskIds(tasks, Task.Role.ACTIVE))
+          .setStandbyTasks(toTaskIds(tasks, Task.Role.STANDBY))
           .setWarmupTasks(List.of());
     }
     if (joins || request.endpointInformationEpoch() != endpointsEpoch()) {
@@ -82,7 +83,7 @@ record StreamsResponses(
    * partitions, because the list also changes when an input topic grows without changing the tasks.
    */
   private int endpointsEpoch() {
-    int partitions = group.passing().planned().orElseThrow().inputPartitions();
+    int partitions = group.transientState().planned().orElseThrow().inputPartitions();
     return group.endpoints() == 0 ? 0 : group.endpoints() + partitions;
   }
 
@@ -118,7 +119,7 @@ record StreamsResponses(
       all.add(status(missing.status(), missing.detail()));
     }
     group
-        .passing()
+        .transientState()
         .stoppedBy()
         .map("The member %s has failed, and asks the whole application to shut down."::formatted)
         .ifPresent(detail -> all.add(status(Status.SHUTDOWN_APPLICATION, detail)));
@@ -131,7 +132,7 @@ record StreamsResponses(
         .setStatusDetail(detail);
   }
 
-  private static List<TaskIds> listed(Set<Task> tasks, Task.Role role) {
+  private static List<TaskIds> toTaskIds(Set<Task> tasks, Task.Role role) {
     return Task.bySubtopology(tasks, role).entrySet().stream()
         .map(each -> new TaskIds().setSubtopologyId(each.getKey()).setPartitions(each.getValue()))
         .toList();

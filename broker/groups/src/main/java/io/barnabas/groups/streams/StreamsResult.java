@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a streams heartbeat: the response, and the internal topics to create.
+ *
  * @param toCreate the missing internal topics, which are created with the member's permissions
  */
 public record StreamsResult(

@@ -9,6 +9,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * The settings in effect for one streams group: its own, clamped to the broker's bounds, or else
  * the broker's.
+ *
  * @param sessionTimeoutMs how long a member may go without a heartbeat
  * @param heartbeatIntervalMs how often a member should send a heartbeat
  * @param assignmentIntervalMs the minimum time between two target assignments
@@ -32,21 +33,22 @@ record StreamsSettings(
     Map<String, String> ofAll = image.configsOf(new ConfigResource(ConfigResource.Type.BROKER, ""));
     GroupBounds.Streams bounds = limits.bounds();
     int sessionMs =
-        number(own, "streams.session.timeout.ms")
-            .map(ms -> within(ms, bounds.minSessionTimeoutMs(), bounds.maxSessionTimeoutMs()))
+        intSetting(own, "streams.session.timeout.ms")
+            .map(ms -> clamp(ms, bounds.minSessionTimeoutMs(), bounds.maxSessionTimeoutMs()))
             .orElse(limits.sessionTimeoutMs());
     int heartbeatMs =
-        number(own, "streams.heartbeat.interval.ms")
-            .map(ms -> within(ms, bounds.minHeartbeatIntervalMs(), bounds.maxHeartbeatIntervalMs()))
+        intSetting(own, "streams.heartbeat.interval.ms")
+            .map(ms -> clamp(ms, bounds.minHeartbeatIntervalMs(), bounds.maxHeartbeatIntervalMs()))
             .orElse(limits.heartbeatIntervalMs());
     return new StreamsSettings(
         sessionMs,
         heartbeatMs < sessionMs ? heartbeatMs : Math.ceilDiv(sessionMs, HEARTBEATS_IN_SESSION),
-        number(own, "streams.assignment.interval.ms")
-            .or(() -> number(ofAll, "group.streams.assignment.interval.ms"))
+        intSetting(own, "streams.assignment.interval.ms")
+            .or(() -> intSetting(ofAll, "group.streams.assignment.interval.ms"))
             .orElse(limits.assignmentIntervalMs()),
-        number(own, "streams.initial.rebalance.delay.ms").orElse(limits.initialRebalanceDelayMs()),
-        number(own, "streams.num.standby.replicas")
+        intSetting(own, "streams.initial.rebalance.delay.ms")
+            .orElse(limits.initialRebalanceDelayMs()),
+        intSetting(own, "streams.num.standby.replicas")
             .map(count -> Math.min(count, bounds.maxStandbyReplicas()))
             .orElse(limits.standbyReplicas()));
   }
@@ -55,7 +57,7 @@ record StreamsSettings(
    * Clamps a value to a range. If the bounds contradict each other, which does not stop a node from
    * starting, the minimum wins.
    */
-  private static int within(int value, int least, int most) {
+  private static int clamp(int value, int least, int most) {
     return Math.max(least, Math.min(value, most));
   }
 
@@ -63,7 +65,7 @@ record StreamsSettings(
    * Returns the integer value of a setting, or empty if it is not set. Values were validated when
    * they were stored.
    */
-  private static Optional<Integer> number(Map<String, String> settings, String name) {
+  private static Optional<Integer> intSetting(Map<String, String> settings, String name) {
     return Optional.ofNullable(settings.get(name)).map(value -> Integer.parseInt(value.trim()));
   }
 }

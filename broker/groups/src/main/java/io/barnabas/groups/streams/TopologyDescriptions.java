@@ -108,7 +108,7 @@ public final class TopologyDescriptions {
     if (!running.get().description().equals(Optional.of(update.description()))) {
       StreamsGroup.Application described = running.get().with(update.description());
       step.write(
-          group.running(Optional.of(described)).with(group.passing()),
+          group.withApplication(Optional.of(described)).with(group.transientState()),
           StreamsRecords.topology(group.id(), described.serialized(), described.description()));
     }
     return ApiError.NONE;

@@ -48,6 +48,7 @@ final class PartitionCounts {
 
   /**
    * Computes the required partition count of every topic in the topology.
+   *
    * @throws StreamsInvalidTopologyException if no input determines the count of a repartition topic
    */
   PartitionCounts(Topology topology, ClusterImage image) {
@@ -64,8 +65,8 @@ final class PartitionCounts {
         }
       }
     }
-    passOn();
-    copartitioned().forEach(this::align);
+    deriveRepartitionCounts();
+    copartitioned().forEach(this::alignCopartitioned);
     for (Subtopology part : topology.subtopologies()) {
       int tasks = tasksOf(part);
       part.changelogs().forEach(topic -> changelogs.merge(topic.name(), tasks, Math::max));
@@ -76,7 +77,7 @@ final class PartitionCounts {
    * Derives the partition counts of new repartition topics from the task counts of the
    * subtopologies that write them.
    */
-  private void passOn() {
+  private void deriveRepartitionCounts() {
     List<Subtopology> parts = topology.subtopologies();
     Map<String, List<Integer>> readers = new HashMap<>();
     NavigableSet<Integer> due = new TreeSet<>();
@@ -120,7 +121,7 @@ final class PartitionCounts {
    * Gives the new repartition topics in a co-partitioned set the partition count of the set's fixed
    * topics, or the largest count if none is fixed.
    */
-  private void align(Set<String> joined) {
+  private void alignCopartitioned(Set<String> joined) {
     boolean allFree = free.containsAll(joined);
     int count =
         joined.stream()
@@ -136,7 +137,7 @@ final class PartitionCounts {
   }
 
   /** Returns the number of partitions that a repartition or changelog topic must have. */
-  int neededBy(String topic) {
+  int requiredPartitions(String topic) {
     return changelogs.containsKey(topic) ? changelogs.get(topic) : of(topic);
   }
 
@@ -157,7 +158,7 @@ final class PartitionCounts {
    * Returns the partition counts of the first co-partitioned set of topics whose counts differ, or
    * empty if all sets agree.
    */
-  Optional<SortedMap<String, Integer>> unequal() {
+  Optional<SortedMap<String, Integer>> firstCopartitionMismatch() {
     for (Set<String> joined : copartitioned()) {
       if (joined.stream().mapToInt(this::of).distinct().count() > 1) {
         SortedMap<String, Integer> numbers = new TreeMap<>();

@@ -27,7 +27,7 @@ public record Task(Role role, String subtopology, int partition) implements Comp
      * Returns the assignment epoch to store for a task in this role: the given epoch for an active
      * task, and 0 for a standby task, which never commits.
      */
-    public int noted(int epoch) {
+    public int epochToStore(int epoch) {
       return this == ACTIVE ? epoch : 0;
     }
   }
@@ -43,7 +43,7 @@ public record Task(Role role, String subtopology, int partition) implements Comp
   }
 
   /** Returns the same subtopology and partition with the given role. */
-  public Task as(Role other) {
+  public Task withRole(Role other) {
     return new Task(other, subtopology, partition);
   }
 

@@ -26,6 +26,7 @@ import java.util.TreeSet;
 public final class TaskAssignor {
   /**
    * A streams group member, which is one thread of the application, as input to the task assignor.
+   *
    * @param process the ID of its process, whose threads share their state on disk
    * @param before its tasks in the previous target assignment
    */
@@ -71,15 +72,16 @@ public final class TaskAssignor {
       Share share = new Share(member, ofProcess.size());
       all.add(share);
       ofProcess.add(share);
-      member.before().forEach(task -> holders(task).add(share));
+      member.before().forEach(task -> previousOwners(task).add(share));
     }
     byProcess.values().forEach(ofProcess -> smallest.add(ofProcess.first()));
   }
 
   /**
    * Assigns active and standby tasks, and returns them by member ID.
+   *
    * @param standbys the number of standby replicas of each stateful task, as far as there are
-   * enough processes
+   *     enough processes
    */
   public static SortedMap<String, SortedSet<Task>> assign(
       List<Member> members, List<TopicPlan.Tasks> work, int standbys) {
@@ -105,7 +107,7 @@ public final class TaskAssignor {
     return tasks;
   }
 
-  private List<Share> holders(Task task) {
+  private List<Share> previousOwners(Task task) {
     return hadBefore.computeIfAbsent(task, _ -> new ArrayList<>());
   }
 
@@ -114,13 +116,13 @@ public final class TaskAssignor {
     Set<Task> left = new LinkedHashSet<>(tasks);
     // By partition, so that a member that gives up tasks keeps some of each subtopology.
     for (Task task : byPartition(tasks)) {
-      if (giveWithin(capacity, task, holders(task))) {
+      if (assignIfCapacity(capacity, task, previousOwners(task))) {
         left.remove(task);
       }
     }
-    left.removeIf(task -> giveWithin(capacity, task, withStateOf(task)));
+    left.removeIf(task -> assignIfCapacity(capacity, task, membersWithStateOf(task)));
     // By subtopology, so that each of them is spread over the members.
-    left.forEach(task -> give(task, smallest.first()));
+    left.forEach(task -> assignTo(task, smallest.first()));
   }
 
   private static List<Task> byPartition(List<Task> tasks) {
@@ -131,9 +133,9 @@ public final class TaskAssignor {
    * Returns the members that have local state for a task: those that held it before, followed by
    * the least loaded member in each of their processes.
    */
-  private List<Share> withStateOf(Task task) {
-    List<Share> found = new ArrayList<>(holders(task.as(Role.STANDBY)));
-    found.addAll(holders(task.as(Role.ACTIVE)));
+  private List<Share> membersWithStateOf(Task task) {
+    List<Share> found = new ArrayList<>(previousOwners(task.withRole(Role.STANDBY)));
+    found.addAll(previousOwners(task.withRole(Role.ACTIVE)));
     for (Share share : List.copyOf(found)) {
       found.add(ofProcess(share).first());
     }
@@ -144,50 +146,53 @@ public final class TaskAssignor {
     int active = all.stream().mapToInt(share -> share.tasks.size()).sum();
     int most = Math.ceilDiv(active + stateful.size() * copies, all.size());
     for (Task task : byPartition(stateful)) {
-      for (Share share : withStateOf(task)) {
-        if (having(task).size() <= copies && share.tasks.size() < most && isFree(task, share)) {
-          give(task.as(Role.STANDBY), share);
+      for (Share share : membersWithStateOf(task)) {
+        if (processesAssigned(task).size() <= copies
+            && share.tasks.size() < most
+            && isAbsentFromProcess(task, share)) {
+          assignTo(task.withRole(Role.STANDBY), share);
         }
       }
     }
     for (Task task : stateful) {
-      while (having(task).size() <= copies) {
-        Optional<Share> least = smallest.stream().filter(share -> isFree(task, share)).findFirst();
-        give(task.as(Role.STANDBY), least.orElseThrow());
+      while (processesAssigned(task).size() <= copies) {
+        Optional<Share> least =
+            smallest.stream().filter(share -> isAbsentFromProcess(task, share)).findFirst();
+        assignTo(task.withRole(Role.STANDBY), least.orElseThrow());
       }
     }
   }
 
-  private Set<String> having(Task task) {
-    return processes.computeIfAbsent(task.as(Role.ACTIVE), _ -> new HashSet<>());
+  private Set<String> processesAssigned(Task task) {
+    return processes.computeIfAbsent(task.withRole(Role.ACTIVE), _ -> new HashSet<>());
   }
 
-  private boolean isFree(Task task, Share share) {
-    return !having(task).contains(share.member.process());
+  private boolean isAbsentFromProcess(Task task, Share share) {
+    return !processesAssigned(task).contains(share.member.process());
   }
 
   /**
    * Assigns a task to the first candidate that has capacity left, and returns whether there was
    * one.
    */
-  private boolean giveWithin(Capacity capacity, Task task, List<Share> candidates) {
+  private boolean assignIfCapacity(Capacity capacity, Task task, List<Share> candidates) {
     for (Share share : candidates) {
-      if (capacity.take(share.tasks.size())) {
-        give(task, share);
+      if (capacity.tryReserve(share.tasks.size())) {
+        assignTo(task, share);
         return true;
       }
     }
     return false;
   }
 
-  private void give(Task task, Share share) {
+  private void assignTo(Task task, Share share) {
     NavigableSet<Share> ofProcess = ofProcess(share);
     smallest.remove(ofProcess.first());
     ofProcess.remove(share);
     share.tasks.add(task);
     ofProcess.add(share);
     smallest.add(ofProcess.first());
-    having(task).add(share.member.process());
+    processesAssigned(task).add(share.member.process());
   }
 
   private NavigableSet<Share> ofProcess(Share share) {
@@ -208,7 +213,7 @@ public final class TaskAssignor {
      * Reserves capacity for one more task at a member that has the given number of tasks, and
      * returns whether there was any.
      */
-    boolean take(int has) {
+    boolean tryReserve(int has) {
       if (has == forEach && forOneMore > 0) {
         forOneMore--;
         return true;

@@ -27,6 +27,7 @@ public sealed interface TopicPlan {
 
   /**
    * The number of tasks of one subtopology.
+   *
    * @param isStateful whether the tasks have changelog topics, and so get standby replicas
    */
   record Tasks(String subtopology, int count, boolean isStateful) {}
@@ -57,7 +58,7 @@ public sealed interface TopicPlan {
             .sorted()
             .toList();
     if (!missing.isEmpty()) {
-      String detail = "Source topics %s are missing.".formatted(named(missing));
+      String detail = "Source topics %s are missing.".formatted(abbreviatedList(missing));
       return new NotReady(Status.MISSING_SOURCE_TOPICS, detail, List.of());
     }
     PartitionCounts counts = new PartitionCounts(topology, image);
@@ -67,27 +68,29 @@ public sealed interface TopicPlan {
     }
     long all = tasks.stream().mapToLong(Tasks::count).sum();
     if (all > MAX_TASKS) {
-      return misfit("The topics make %s tasks, and the limit is %s.".formatted(all, MAX_TASKS));
+      return incorrectlyPartitioned(
+          "The topics make %s tasks, and the limit is %s.".formatted(all, MAX_TASKS));
     }
-    Optional<SortedMap<String, Integer>> unequal = counts.unequal();
+    Optional<SortedMap<String, Integer>> unequal = counts.firstCopartitionMismatch();
     if (unequal.isPresent()) {
-      return misfit(
+      return incorrectlyPartitioned(
           "Joined topics must have equally many partitions, and these have not: %s."
-              .formatted(named(unequal.get().entrySet())));
+              .formatted(abbreviatedList(unequal.get().entrySet())));
     }
-    return ofInternalTopics(topology, image, counts).orElseGet(() -> new Ready(List.copyOf(tasks)));
+    return checkInternalTopics(topology, image, counts)
+        .orElseGet(() -> new Ready(List.copyOf(tasks)));
   }
 
   /**
    * Checks the topology's changelog and repartition topics. Returns a NotReady plan if any is
    * missing or has the wrong partition count, and otherwise empty.
    */
-  private static Optional<TopicPlan> ofInternalTopics(
+  private static Optional<TopicPlan> checkInternalTopics(
       Topology topology, ClusterImage image, PartitionCounts counts) {
     SortedMap<String, InternalTopic> toCreate = new TreeMap<>();
     for (Subtopology part : topology.subtopologies()) {
       for (InternalTopic topic : part.internalTopics()) {
-        int needed = counts.neededBy(topic.name());
+        int needed = counts.requiredPartitions(topic.name());
         Optional<TopicImage> found = image.topicByName(topic.name());
         if (found.isEmpty()) {
           toCreate.put(
@@ -95,20 +98,20 @@ public sealed interface TopicPlan {
               new InternalTopic(topic.name(), needed, topic.replicas(), topic.configs()));
         } else if (found.get().partitions().size() != needed) {
           return Optional.of(
-              misfit(
+              incorrectlyPartitioned(
                   "The topic %s has %s partitions, and the application needs %s."
                       .formatted(topic.name(), found.get().partitions().size(), needed)));
         }
       }
     }
-    String detail = "Internal topics are missing: " + named(toCreate.keySet());
+    String detail = "Internal topics are missing: " + abbreviatedList(toCreate.keySet());
     return toCreate.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new NotReady(Status.MISSING_INTERNAL_TOPICS, detail, List.copyOf(toCreate.values())));
   }
 
-  private static TopicPlan misfit(String detail) {
+  private static TopicPlan incorrectlyPartitioned(String detail) {
     return new NotReady(Status.INCORRECTLY_PARTITIONED_TOPICS, detail, List.of());
   }
 
@@ -116,7 +119,7 @@ public sealed interface TopicPlan {
    * Formats the first few items as a comma-separated list for a message, followed by the number of
    * the rest.
    */
-  static String named(Collection<?> things) {
+  static String abbreviatedList(Collection<?> things) {
     String first =
         things.stream().limit(MAX_NAMED).map(Object::toString).collect(Collectors.joining(", "));
     return things.size() <= MAX_NAMED

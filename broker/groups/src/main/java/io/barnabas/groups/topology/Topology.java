@@ -75,6 +75,7 @@ public record Topology(int epoch, List<Subtopology> subtopologies, Map<String, S
 
   /**
    * Parses and validates the topology that a member has sent.
+   *
    * @throws org.apache.kafka.common.errors.ApiException if it is invalid or unsupported
    */
   public static Topology of(StreamsGroupHeartbeatRequestData.Topology sent) {

@@ -107,7 +107,7 @@ class AssignorTest {
       assertThat(share)
           .allMatch(each -> MapValues.require(members, id).topics().contains(each.topic()));
     });
-    List<PartitionId> all = new ArrayList<>(new AssignorInput(members, partitions).all());
+    List<PartitionId> all = new ArrayList<>(new AssignorInput(members, partitions).allPartitions());
     all.removeIf(
         each -> members.values().stream().noneMatch(m -> m.topics().contains(each.topic())));
     assertThat(given).containsExactlyInAnyOrderElementsOf(all);

@@ -156,7 +156,8 @@ class ConsumerGroupTest {
     SimulatedConsumer first = new SimulatedConsumer(driver, "1", null).matching("b.*");
     turn(first);
     ConsumerMember stored = driver.consumers(GROUP).member("1").orElseThrow();
-    driver.store(ConsumerRecords.FORMAT.member(GROUP, withRegex(stored, "(a{1000}){1000}")));
+    driver.store(
+        ConsumerRecords.FORMAT.memberMetadataRecord(GROUP, withRegex(stored, "(a{1000}){1000}")));
     driver.failOver();
     SimulatedConsumer second = consumer("2");
     turn(second);
@@ -170,7 +171,7 @@ class ConsumerGroupTest {
     SimulatedConsumer first = new SimulatedConsumer(driver, "1", null).matching("a");
     turn(first);
     ConsumerMember stored = driver.consumers(GROUP).member("1").orElseThrow();
-    driver.store(ConsumerRecords.FORMAT.member(GROUP, withRegex(stored, bomb)));
+    driver.store(ConsumerRecords.FORMAT.memberMetadataRecord(GROUP, withRegex(stored, bomb)));
     driver.store(
         ConsumerRecords.regex(
             GROUP, bomb, new ConsumerGroup.ResolvedRegex(Set.of("a", "gone"), 0, driver.nowMs())));
@@ -202,7 +203,8 @@ class ConsumerGroupTest {
     request.setSubscribedTopicNames(List.of());
     List<String> assignors = MachineDriver.CONSUMERS.assignors();
     request.setTopicPartitions(List.of());
-    assertThat(RegexSearch.unknown(request, 1, driver.state(), assignors, image)).contains("b.*");
+    assertThat(RegexSearch.regexNeedingSearch(request, 1, driver.state(), assignors, image))
+        .contains("b.*");
     assertThat(RegexMatches.of("b.*", Topics.with(image, "b", 1)))
         .contains(new RegexMatches("b.*", Set.of("b")));
     GroupCommand.ConsumerHeartbeat found =
@@ -216,7 +218,8 @@ class ConsumerGroupTest {
             topic -> true);
     driver.ask(found);
     assertThat(driver.consumers(GROUP).topics()).containsExactly("a");
-    assertThat(RegexSearch.unknown(request, 1, driver.state(), assignors, image)).isEmpty();
+    assertThat(RegexSearch.regexNeedingSearch(request, 1, driver.state(), assignors, image))
+        .isEmpty();
   }
 
   /** Each is within its bounds, and was good beside the other when it was set. */
@@ -320,9 +323,10 @@ class ConsumerGroupTest {
         .isEqualTo(Errors.STALE_MEMBER_EPOCH);
     assertThat(commit("1", first.epoch() + 1, first.owned().iterator().next()))
         .isEqualTo(Errors.STALE_MEMBER_EPOCH);
-    assertThat(GroupReads.mayFetch(driver.state(), GROUP, Optional.of("1"), before))
+    assertThat(GroupReads.checkFetchingMember(driver.state(), GROUP, Optional.of("1"), before))
         .isEqualTo(Errors.STALE_MEMBER_EPOCH);
-    assertThat(GroupReads.mayFetch(driver.state(), GROUP, Optional.of("1"), first.epoch()))
+    assertThat(
+            GroupReads.checkFetchingMember(driver.state(), GROUP, Optional.of("1"), first.epoch()))
         .isEqualTo(Errors.NONE);
   }
 
@@ -492,9 +496,11 @@ class ConsumerGroupTest {
     turn(member, consumer("2"));
     ConsumerGroupHeartbeatRequestData request = first("1", 0).setSubscribedTopicRegex("a.*");
     List<String> assignors = MachineDriver.CONSUMERS.assignors();
-    assertThat(RegexSearch.unknown(request, 1, driver.state(), assignors, image)).isEmpty();
+    assertThat(RegexSearch.regexNeedingSearch(request, 1, driver.state(), assignors, image))
+        .isEmpty();
     member.leave(image);
-    assertThat(RegexSearch.unknown(request, 1, driver.state(), assignors, image)).contains("a.*");
+    assertThat(RegexSearch.regexNeedingSearch(request, 1, driver.state(), assignors, image))
+        .contains("a.*");
   }
 
   private static ConsumerGroupHeartbeatRequestData first(String id, int epoch) {
@@ -516,7 +522,8 @@ class ConsumerGroupTest {
     "m, 0, uniform, (, INVALID_REGULAR_EXPRESSION",
     "m, 3, uniform, a, GROUP_ID_NOT_FOUND",
   })
-  void invalidHeartbeatsAreRefused(String id, int epoch, String assignor, String regex, Errors error) {
+  void invalidHeartbeatsAreRefused(
+      String id, int epoch, String assignor, String regex, Errors error) {
     SimulatedConsumer asks = consumer("any");
     assertThat(
             asks.ask(

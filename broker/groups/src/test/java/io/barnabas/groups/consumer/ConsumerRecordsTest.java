@@ -95,11 +95,12 @@ class ConsumerRecordsTest {
   void memberMetadataRecordsMatchKafkas() {
     ConsumerGroupMemberMetadataKey key =
         new ConsumerGroupMemberMetadataKey().setGroupId("g").setMemberId("m");
-    check(ConsumerRecords.FORMAT.member("g", member(Optional.empty())), key, kafkas());
+    check(
+        ConsumerRecords.FORMAT.memberMetadataRecord("g", member(Optional.empty())), key, kafkas());
     MemberMetadata.Classic classic =
         new MemberMetadata.Classic(10_000, List.of(new Protocol("range", bytes("wants"))));
     check(
-        ConsumerRecords.FORMAT.member("g", member(Optional.of(classic))),
+        ConsumerRecords.FORMAT.memberMetadataRecord("g", member(Optional.of(classic))),
         key,
         kafkas()
             .setClassicMemberMetadata(
@@ -124,7 +125,8 @@ class ConsumerRecordsTest {
             .setAssignedPartitions(List.of(partitions(1, 5)))
             .setPartitionsPendingRevocation(List.of(partitions(2, 6))));
     check(
-        ConsumerRecords.FORMAT.target("g", "m", new TreeSet<>(Set.of(FIRST, SECOND))),
+        ConsumerRecords.FORMAT.targetAssignmentRecord(
+            "g", "m", new TreeSet<>(Set.of(FIRST, SECOND))),
         new ConsumerGroupTargetAssignmentMemberKey().setGroupId("g").setMemberId("m"),
         new ConsumerGroupTargetAssignmentMemberValue()
             .setTopicPartitions(
@@ -146,13 +148,16 @@ class ConsumerRecordsTest {
   void groups() {
     for (long hash : new long[] {0, -5}) {
       ConsumerGroup group =
-          ConsumerGroup.empty("g").inEpoch(9).withHash(hash).assigned(8, hash * -1_000);
+          ConsumerGroup.empty("g")
+              .withEpoch(9)
+              .withHash(hash)
+              .withAssignmentEpoch(8, hash * -1_000);
       check(
-          ConsumerRecords.FORMAT.epoch(group),
+          ConsumerRecords.FORMAT.groupEpochRecord(group),
           new ConsumerGroupMetadataKey().setGroupId("g"),
           new ConsumerGroupMetadataValue().setEpoch(9).setMetadataHash(hash));
       check(
-          ConsumerRecords.FORMAT.targetEpoch(group),
+          ConsumerRecords.FORMAT.assignmentEpochRecord(group),
           new ConsumerGroupTargetAssignmentMetadataKey().setGroupId("g"),
           new ConsumerGroupTargetAssignmentMetadataValue()
               .setAssignmentEpoch(8)
@@ -176,18 +181,18 @@ class ConsumerRecordsTest {
                 new MemberMetadata.Classic(10_000, List.of(new Protocol("range", bytes("w"))))));
     ConsumerGroup group =
         ConsumerGroup.empty("g")
-            .inEpoch(9)
+            .withEpoch(9)
             .withHash(77)
-            .assigned(8, 1_000)
+            .withAssignmentEpoch(8, 1_000)
             .with(member)
             .withTarget("m", new TreeSet<>(Set.of(FIRST, SECOND)));
     List<CoordinatorRecord> records =
         List.of(
             ConsumerRecords.FORMAT.current("g", member),
-            ConsumerRecords.FORMAT.target("g", "m", group.targetOf("m")),
-            ConsumerRecords.FORMAT.epoch(group),
-            ConsumerRecords.FORMAT.targetEpoch(group),
-            ConsumerRecords.FORMAT.member("g", member));
+            ConsumerRecords.FORMAT.targetAssignmentRecord("g", "m", group.targetOf("m")),
+            ConsumerRecords.FORMAT.groupEpochRecord(group),
+            ConsumerRecords.FORMAT.assignmentEpochRecord(group),
+            ConsumerRecords.FORMAT.memberMetadataRecord("g", member));
     GroupMachine machine =
         new GroupMachine(
             new GroupLimits(6_000, 60_000, 0, 3, 10, 1_000, 1_000),

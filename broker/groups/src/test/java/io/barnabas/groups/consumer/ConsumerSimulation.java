@@ -194,7 +194,7 @@ final class ConsumerSimulation {
                 }));
     for (SimulatedConsumer member : members) {
       CurrentAssignment<PartitionId> known = current.get(member.id());
-      if (known != null && known.epoch() != EpochMember.AWAY) {
+      if (known != null && known.epoch() != EpochMember.STATIC_LEAVE_EPOCH) {
         assertThat(member.owned()).as(member.id()).allMatch(known::holds);
       }
     }

@@ -165,7 +165,7 @@ public final class SimulatedConsumer {
                 new GroupCommand.Client("c", "/10.0.0.1"),
                 "drawn",
                 image,
-                RegexSearch.unknown(
+                RegexSearch.regexNeedingSearch(
                         request,
                         VERSION,
                         driver.state(),
@@ -308,7 +308,7 @@ public final class SimulatedConsumer {
   /** Leaves; a static member for a while only. */
   void leave(ClusterImage image) {
     if (epoch > 0) {
-      int last = instanceId == null ? EpochMember.LEAVES : EpochMember.AWAY;
+      int last = instanceId == null ? EpochMember.LEAVE_EPOCH : EpochMember.STATIC_LEAVE_EPOCH;
       ask(request().setMemberEpoch(last), image);
     }
     forgetAll();

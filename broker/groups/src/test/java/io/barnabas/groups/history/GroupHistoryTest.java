@@ -175,7 +175,7 @@ class GroupHistoryTest {
   @Test
   void overTheirBudgetHistoriesDoNotGrow() {
     join("");
-    GroupHistories full = driver.state().histories().keeping(1, true);
+    GroupHistories full = driver.state().histories().withLimits(1, true);
     GroupHistory history = full.of(GROUP);
     for (int i = 0; i < 100; i++) {
       history = history.with(events().getFirst(), full.maxBytesOf(GROUP));

@@ -52,7 +52,7 @@ class HistoryRecordsTest {
   void everyHistoryIsReadAsItWasWritten() {
     for (int i = 0; i < 300; i++) {
       List<GroupEvent> events = Stream.generate(this::event).limit(1 + random.nextInt(5)).toList();
-      GroupHistory history = GroupHistory.NONE.with(events).rebalancing(number());
+      GroupHistory history = GroupHistory.NONE.with(events).withRebalanceStart(number());
       GroupHistory read =
           HistoryRecords.decode(HistoryRecords.of("g", history).value().orElseThrow());
       assertThat(read).isEqualTo(history);

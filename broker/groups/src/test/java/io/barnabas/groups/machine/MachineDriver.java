@@ -290,7 +290,7 @@ public final class MachineDriver {
                 .isEqualTo(lasting(consumer));
         case StreamsGroup streams ->
             assertThat(replayed.group(group.id(), StreamsGroup.class))
-                .contains(streams.with(StreamsGroup.Passing.NONE));
+                .contains(streams.with(StreamsGroup.TransientState.NONE));
 
         default -> throw new AssertionError("no comparison for " + group.type());
       }

@@ -175,7 +175,7 @@ class DeletedTopicsTest {
     }
     driver.delete("t", true);
     GroupStep step = new GroupStep(driver.state(), 0);
-    DeletedTopics.forget(step);
+    DeletedTopics.deleteOffsetsOfDeletedTopics(step);
     assertThat(step.decision().records().stream().mapToInt(CoordinatorRecord::maxBytes).sum())
         .isBetween(1_000, 20_000);
     driver.advance(0);

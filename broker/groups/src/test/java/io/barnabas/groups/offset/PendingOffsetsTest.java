@@ -81,7 +81,7 @@ class PendingOffsetsTest {
   }
 
   private Set<TopicPartition> unstable() {
-    return GroupReads.unstable(driver.state(), GROUP);
+    return GroupReads.partitionsWithPendingOffsets(driver.state(), GROUP);
   }
 
   @Test
@@ -282,7 +282,7 @@ class PendingOffsetsTest {
     commitIn(5, T0, 10);
     driver.failOver();
     GroupStep step = new GroupStep(driver.state(), driver.nowMs());
-    DeletedTopics.forget(step);
+    DeletedTopics.deleteOffsetsOfDeletedTopics(step);
     assertThat(step.decision().records()).containsExactly(record);
     assertThat(step.state().pending().topics()).isEmpty();
   }
@@ -364,7 +364,7 @@ class PendingOffsetsTest {
                   value
                       .map(offset ->
                           OffsetRecords.of(GROUP, partition, offset(offset, OLD), (short) 1))
-                      .orElseGet(() -> OffsetRecords.gone(GROUP, partition));
+                      .orElseGet(() -> OffsetRecords.tombstone(GROUP, partition));
               yield producerId < 0
                   ? machine.replay(state, record)
                   : machine.replay(state, record, new Producer(producerId, (short) 0));

@@ -3,8 +3,8 @@ package io.barnabas.groups.reports;
 import static io.barnabas.groups.reports.SampledPartition.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.groups.reports.SampledPartition.Observation;
 import io.barnabas.groups.reports.SampledPartition.Owners;
-import io.barnabas.groups.reports.SampledPartition.Seen;
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.GroupReport.Course;
 import java.util.ArrayList;
@@ -35,8 +35,8 @@ class SampledPartitionTest {
     SampledPartition track = null;
     for (long second = 5; second <= seconds; second += 10) {
       long commit = lastCommit.applyAsLong(second);
-      Seen seen =
-          new Seen(
+      Observation seen =
+          new Observation(
               second * 1_000,
               commit == 0 ? NONE : read.applyAsLong(commit),
               commit == 0 ? NONE : commit * 1_000,
@@ -121,9 +121,10 @@ class SampledPartitionTest {
 
   @Test
   void newOwnersAreNotHeldToTheHabitsOfTheOldOnes() {
-    SampledPartition.Rhythm quick = new SampledPartition.Rhythm(50_000, 10_000, 10_000);
+    SampledPartition.CommitIntervals quick =
+        new SampledPartition.CommitIntervals(50_000, 10_000, 10_000);
     assertThat(quick.of(OWNERS)).isEqualTo(quick);
     assertThat(quick.of(new Owners(60_000, OptionalLong.of(300_000))).movedAt(360_000))
-        .isEqualTo(new SampledPartition.Rhythm(360_000, 300_000, 0));
+        .isEqualTo(new SampledPartition.CommitIntervals(360_000, 300_000, 0));
   }
 }

@@ -145,14 +145,15 @@ class StreamsRecordsTest {
       StreamsGroup group = state.group("g", StreamsGroup.class).orElseThrow();
       StreamsMember member = group.member("m").orElseThrow();
       assertThat(member.current().state()).isEqualTo(CurrentAssignment.State.UNREVOKED);
-      assertThat(member.current().since(new Task(Task.Role.ACTIVE, "0", 2))).contains(5);
-      assertThat(group.readers()).containsOnlyKeys("in");
+      assertThat(member.current().assignmentEpochOf(new Task(Task.Role.ACTIVE, "0", 2)))
+          .contains(5);
+      assertThat(group.subtopologyByInputTopic()).containsOnlyKeys("in");
       assertThat(
               List.of(
-                  StreamsRecords.FORMAT.epoch(group),
-                  StreamsRecords.FORMAT.targetEpoch(group),
-                  StreamsRecords.FORMAT.member("g", member),
-                  StreamsRecords.FORMAT.target("g", "m", group.targetOf("m")),
+                  StreamsRecords.FORMAT.groupEpochRecord(group),
+                  StreamsRecords.FORMAT.assignmentEpochRecord(group),
+                  StreamsRecords.FORMAT.memberMetadataRecord("g", member),
+                  StreamsRecords.FORMAT.targetAssignmentRecord("g", "m", group.targetOf("m")),
                   StreamsRecords.FORMAT.current("g", member)))
           .isEqualTo(kafkas());
       List<CoordinatorRecord> gone = group.tombstones();
@@ -183,6 +184,6 @@ class StreamsRecordsTest {
   @Test
   void theEndOfAnEarlierClassicGroupLeavesTheStreamsGroup() {
     GroupsState state = replay(MACHINE.initial(), kafkas());
-    assertThat(MACHINE.replay(state, ClassicRecords.gone("g"))).isEqualTo(state);
+    assertThat(MACHINE.replay(state, ClassicRecords.tombstone("g"))).isEqualTo(state);
   }
 }

@@ -154,7 +154,7 @@ class StreamsSequencesTest {
           .flatMap(group -> group.member(member.id))
           .isPresent()) {
         for (Task task : member.running) {
-          inProcesses.add(member.id.charAt(0) + " " + task.as(Task.Role.ACTIVE));
+          inProcesses.add(member.id.charAt(0) + " " + task.withRole(Task.Role.ACTIVE));
           if (task.role() == Task.Role.ACTIVE) {
             active.add(task);
           }

@@ -73,7 +73,7 @@ class TaskAssignorTest {
         Task task = new Task(Role.ACTIVE, each.subtopology(), partition);
         List<Character> all = new ArrayList<>(holders.getOrDefault(task, List.of()));
         assertThat(all).as(seed).hasSize(1);
-        all.addAll(holders.getOrDefault(task.as(Role.STANDBY), List.of()));
+        all.addAll(holders.getOrDefault(task.withRole(Role.STANDBY), List.of()));
         assertThat(all)
             .as(seed)
             .doesNotHaveDuplicates()
@@ -100,7 +100,7 @@ class TaskAssignorTest {
     assign(List.of("b0", "c0", "d0"), before, work, 1)
         .forEach((id, tasks) ->
             assertThat(before.get(id))
-                .extracting(task -> task.as(Role.ACTIVE))
+                .extracting(task -> task.withRole(Role.ACTIVE))
                 .containsAll(in(Role.ACTIVE, tasks)));
   }
 

@@ -3,8 +3,9 @@ package io.barnabas.queues.deadletter;
 /**
  * The size limit for each buffer of one dead letter write. A write starts with small buffers, and
  * restarts with larger ones if it meets a large batch or record.
+ *
  * @param maxBytes the largest buffer size, at which one write uses the whole heap share for dead
- * letters
+ *     letters
  */
 record BufferLimit(int bytes, int maxBytes) {
   /**
@@ -19,10 +20,10 @@ record BufferLimit(int bytes, int maxBytes) {
    * The minimum for the largest buffer size, so that even a small heap can copy any record that a
    * topic accepts by default.
    */
-  private static final int LOWEST_MAX_BYTES = 2 << 20;
+  private static final int MAX_BYTES_FLOOR = 2 << 20;
 
   /** The maximum for the largest buffer size, because nodes refuse much larger requests. */
-  private static final int HIGHEST_MAX_BYTES = 96 << 20;
+  private static final int MAX_BYTES_CEILING = 96 << 20;
 
   /**
    * Returns the buffer limit for the first attempt of a write, given the heap that all dead letter
@@ -30,12 +31,13 @@ record BufferLimit(int bytes, int maxBytes) {
    */
   static BufferLimit initial(long heapBytes) {
     return new BufferLimit(
-        INITIAL_BYTES, Math.clamp(heapBytes / BUFFERS, LOWEST_MAX_BYTES, HIGHEST_MAX_BYTES));
+        INITIAL_BYTES, Math.clamp(heapBytes / BUFFERS, MAX_BYTES_FLOOR, MAX_BYTES_CEILING));
   }
 
   /**
    * Returns true if the given size fits the current buffers, and false if it exceeds even the
    * largest allowed buffer.
+   *
    * @throws ExceededException if it would fit after raising the limit
    */
   boolean admits(long neededBytes) throws ExceededException {

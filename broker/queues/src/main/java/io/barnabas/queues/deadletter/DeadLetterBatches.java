@@ -27,6 +27,7 @@ final class DeadLetterBatches {
 
   /**
    * Creates an empty batcher.
+   *
    * @param fullBytes the batch size limit, which only a batch with a single dead letter may exceed
    * @param sender sends a batch, and returns when it is acknowledged
    */

@@ -73,7 +73,7 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
                 clock,
                 Math.min(target.maxBatchBytes(), limit.bytes()),
                 batch -> lease.producer().send(target, batch));
-        return copy(
+        return writeDeadLetters(
             archiving,
             records,
             new DeadLetterFormat(key.group(), source.id(), target.maxBatchBytes()),
@@ -86,7 +86,7 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
     }
   }
 
-  private long copy(
+  private long writeDeadLetters(
       List<StateRange> ranges,
       SourceRecords records,
       DeadLetterFormat format,
@@ -98,7 +98,7 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
         for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
           Optional<RecordCopy> record;
           try {
-            record = records.at(offset);
+            record = records.recordAt(offset);
           } catch (ApiException e) {
             if (offset == ranges.getFirst().firstOffset()) {
               throw e;

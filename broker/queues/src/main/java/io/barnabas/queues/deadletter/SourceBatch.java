@@ -80,7 +80,7 @@ final class SourceBatch implements AutoCloseable {
    * unreadable or oversized record yields a copy that says why it is omitted. Offsets must be
    * requested in ascending order.
    */
-  Optional<RecordCopy> at(long offset) throws BufferLimit.ExceededException {
+  Optional<RecordCopy> recordAt(long offset) throws BufferLimit.ExceededException {
     if (offset < baseOffset()) {
       return Optional.of(RecordCopy.omitted(Omission.DELETED));
     }
@@ -155,8 +155,8 @@ final class SourceBatch implements AutoCloseable {
     Optional<ByteBuffer> key = Optional.empty();
     Optional<ByteBuffer> value = Optional.empty();
     if (withPayload) {
-      key = field(in, 0);
-      value = field(in, 0);
+      key = readField(in, 0);
+      value = readField(in, 0);
     } else {
       skipFields(in, 2);
     }
@@ -164,8 +164,8 @@ final class SourceBatch implements AutoCloseable {
     isTooLarge = false;
     List<Header> headers = new ArrayList<>();
     for (int left = ByteUtils.readVarint(in); left > 0; left--) {
-      Optional<ByteBuffer> name = field(in, HEADER_OBJECT_BYTES);
-      Optional<ByteBuffer> content = field(in, 0);
+      Optional<ByteBuffer> name = readField(in, HEADER_OBJECT_BYTES);
+      Optional<ByteBuffer> content = readField(in, 0);
       name.ifPresent(kept -> headers.add(new RecordHeader(kept, content.orElse(null))));
     }
     if (isTooLarge) {
@@ -180,7 +180,7 @@ final class SourceBatch implements AutoCloseable {
    * Reads a length-prefixed record field. Returns empty if the field is null, or if it is skipped
    * because it exceeds the buffer limit.
    */
-  private Optional<ByteBuffer> field(DataInputStream in, int objectBytes)
+  private Optional<ByteBuffer> readField(DataInputStream in, int objectBytes)
       throws IOException, BufferLimit.ExceededException {
     int length = ByteUtils.readVarint(in);
     if (length < 0) {

@@ -37,9 +37,9 @@ final class SourceRecords implements AutoCloseable {
    * failure throws an ApiException instead of omitting the record, because the next leader can
    * still read it.
    */
-  Optional<RecordCopy> at(long offset) throws BufferLimit.ExceededException {
+  Optional<RecordCopy> recordAt(long offset) throws BufferLimit.ExceededException {
     if (batch != null && offset <= batch.lastOffset()) {
-      return batch.at(offset);
+      return batch.recordAt(offset);
     }
     close();
     // A new leader's high watermark may be below records that the previous one has delivered.
@@ -78,7 +78,7 @@ final class SourceRecords implements AutoCloseable {
       }
       batch = new SourceBatch(replica.id().topicPartition(), bytes, limit, withPayload);
       transaction = SourceTransaction.of(bytes, read, upTo);
-      return batch.at(offset);
+      return batch.recordAt(offset);
     } catch (OffsetOutOfRangeException e) {
       return Optional.of(RecordCopy.omitted(Omission.DELETED));
     } catch (IOException e) {
@@ -90,8 +90,8 @@ final class SourceRecords implements AutoCloseable {
   }
 
   /**
-   * Returns the transaction state of the record at this offset, which {@link #at} must have just
-   * returned.
+   * Returns the transaction state of the record at this offset, which {@link #recordAt} must have
+   * just returned.
    */
   SourceTransaction transactionAt(long offset) {
     return batch == null || offset < batch.baseOffset() ? SourceTransaction.UNKNOWN : transaction;

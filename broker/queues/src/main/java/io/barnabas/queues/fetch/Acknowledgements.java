@@ -27,6 +27,7 @@ final class Acknowledgements {
 
   /**
    * A range of acknowledged offsets, as ShareFetch and ShareAcknowledge send it.
+   *
    * @param types either one acknowledgement type for all offsets, or one for each offset
    */
   record Batch(long firstOffset, long lastOffset, List<Byte> types) {}

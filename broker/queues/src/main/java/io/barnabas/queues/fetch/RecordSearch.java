@@ -34,12 +34,13 @@ final class RecordSearch {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** The record, byte and wait limits of a ShareFetch request. */
-  record Wanted(Acquisition.Limits records, int minBytes, int maxBytes, int maxWaitMs) {}
+  record FetchLimitsOfRequest(
+      Acquisition.Limits records, int minBytes, int maxBytes, int maxWaitMs) {}
 
   private final ShareFetchContext parts;
   private final ShareSession session;
   private final Call call;
-  private final Wanted wanted;
+  private final FetchLimitsOfRequest wanted;
   private final ShareFetchResponseBuilder response;
   private final Clock clock;
   private final Signal signal;
@@ -52,7 +53,7 @@ final class RecordSearch {
       ShareFetchContext parts,
       ShareSession session,
       Call call,
-      Wanted wanted,
+      FetchLimitsOfRequest wanted,
       ShareFetchResponseBuilder response) {
     this.parts = parts;
     this.session = session;
@@ -68,7 +69,7 @@ final class RecordSearch {
    * Opens the session's share partitions and creates this fetch's claim on each. It must run before
    * the request's acknowledgements are applied, so that their state writes also confirm the claims.
    */
-  void begin() {
+  void openPartitions() {
     List<SharePartitionKey> keys = session.beginFetch(signal);
     call.onDisconnect(signal::close);
     call.onDrain(signal::close);
@@ -89,7 +90,7 @@ final class RecordSearch {
   void requestConfirmations() {
     long missing = wanted.records().maxRecords();
     for (FetchClaim claim : claims.values()) {
-      long found = missing > 0 ? claim.partition().acquirable() : 0;
+      long found = missing > 0 ? claim.partition().acquirableRecords() : 0;
       if (found > 0) {
         claim.requestConfirmation();
         missing -= found;
@@ -104,9 +105,9 @@ final class RecordSearch {
       // Otherwise the partition whose records the member has just acknowledged would always win.
       claims.values().forEach(FetchClaim::awaitConfirmation);
       awaitMinBytes();
-      claims.values().forEach(FetchClaim::enter);
+      claims.values().forEach(FetchClaim::joinWaitQueue);
       while (!signal.isClosed()) {
-        List.copyOf(claims.values()).forEach(this::visit);
+        List.copyOf(claims.values()).forEach(this::tryAcquireFrom);
         long pauseNanos = pauseNanos();
         if (response.records() > 0 || hasError || pauseNanos <= 0) {
           return;
@@ -141,7 +142,7 @@ final class RecordSearch {
       long bytes = 0;
       for (FetchClaim claim : claims.values()) {
         bytes +=
-            claim.partition().ended().isPresent()
+            claim.partition().unloadReason().isPresent()
                 ? wanted.minBytes()
                 : claim.partition().acquirableBytes();
       }
@@ -171,17 +172,17 @@ final class RecordSearch {
     }
   }
 
-  private void visit(FetchClaim claim) {
+  private void tryAcquireFrom(FetchClaim claim) {
     SharePartitionKey key = claim.partition().key();
     try {
       String topic = parts.readableTopic(key, call);
-      Optional<ApiException> ended = claim.partition().ended();
+      Optional<ApiException> ended = claim.partition().unloadReason();
       if (ended.isEmpty()) {
-        acquire(claim).ifPresent(delivery -> response.delivered(key, topic, delivery));
+        acquire(claim).ifPresent(delivery -> response.addDelivery(key, topic, delivery));
       } else if (ended.get() instanceof NotLeaderOrFollowerException && reloaded.add(key)) {
         // This broker may still lead, with another leader epoch or state epoch.
         claim.close();
-        open(key).ifPresent(FetchClaim::enter);
+        open(key).ifPresent(FetchClaim::joinWaitQueue);
         signal.wake();
       } else {
         fail(key, ended.get());
@@ -192,7 +193,7 @@ final class RecordSearch {
   }
 
   private Optional<Delivery> acquire(FetchClaim claim) {
-    Acquisition.Limits records = wanted.records().after(response.records());
+    Acquisition.Limits records = wanted.records().remainingAfter(response.records());
     int bytes = wanted.maxBytes() - response.sizeBytes();
     return response.isComplete() || records.maxRecords() <= 0 || bytes <= 0
         ? Optional.empty()
@@ -200,7 +201,7 @@ final class RecordSearch {
   }
 
   private void fail(SharePartitionKey key, ApiException failure) {
-    response.failed(key, failure);
+    response.addError(key, failure);
     Optional.ofNullable(claims.remove(key)).ifPresent(FetchClaim::close);
     // These errors do not end the wait, because clients would refetch at once while the heap, a
     // batch or a disk is still missing.

@@ -34,8 +34,8 @@ public final class ShareAcknowledgeHandler extends Handler<ShareAcknowledgeReque
     ShareSession session;
     try {
       session =
-          sessions.next(
-              sessions.admit(request.groupId(), request.memberId(), call),
+          sessions.continueSession(
+              sessions.authorizedSessionKey(request.groupId(), request.memberId(), call),
               request.shareSessionEpoch());
     } catch (ApiException e) {
       call.respond(
@@ -71,7 +71,7 @@ public final class ShareAcknowledgeHandler extends Handler<ShareAcknowledgeReque
               .forEach((key, outcome) -> {
                 PartitionData partition = add(response, key, outcome);
                 parts
-                    .redirect(key, outcome.error(), call)
+                    .leaderHintFor(key, outcome.error(), call)
                     .ifPresent(leader -> redirect(response, partition, leader));
               });
           return response;

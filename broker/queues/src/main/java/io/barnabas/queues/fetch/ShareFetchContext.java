@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The node's components that the ShareFetch and ShareAcknowledge handlers use.
+ *
  * @param waitingFetches counts the fetches that have no response yet
  */
 public record ShareFetchContext(
@@ -32,6 +33,7 @@ public record ShareFetchContext(
 
   /**
    * Returns the name of a share partition's topic, after checking that the client may read it.
+   *
    * @throws ApiException UNKNOWN_TOPIC_ID or TOPIC_AUTHORIZATION_FAILED
    */
   String readableTopic(SharePartitionKey key, Call call) {
@@ -62,7 +64,7 @@ public record ShareFetchContext(
    * Returns the partition's current leader for the response if the error says that this broker is
    * not the leader, and otherwise empty.
    */
-  Optional<CurrentLeaders.Leader> redirect(SharePartitionKey key, Errors error, Call call) {
+  Optional<CurrentLeaders.Leader> leaderHintFor(SharePartitionKey key, Errors error, Call call) {
     return error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH
         ? Optional.of(
             new CurrentLeaders(context.images(), replicas::refusesClientsForHungDisk)

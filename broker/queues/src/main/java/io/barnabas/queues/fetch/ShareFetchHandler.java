@@ -58,7 +58,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
       return;
     }
     if (request.shareSessionEpoch() == ShareSessions.OPENING_EPOCH) {
-      named(request, session).forEach(response::partition);
+      requestedPartitions(request, session).forEach(response::partition);
     }
     long connectionId = call.client().connectionId();
     Optional<Quota> quota =
@@ -70,8 +70,8 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
             ? 0
             : quota.map(each -> (int) Math.ceil(each.perSecond())).orElse(fetchMaxBytes);
     RecordSearch search =
-        new RecordSearch(parts, session, call, wanted(request, allowedBytes), response);
-    search.begin();
+        new RecordSearch(parts, session, call, limitsOf(request, allowedBytes), response);
+    search.openPartitions();
     Acknowledgements acknowledgements = acknowledge(parts, request, session, call);
     search.requestConfirmations();
     if (closes) {
@@ -80,7 +80,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     parts.respondLater(
         call,
         () -> {
-          acknowledgements.await().forEach(response::acknowledged);
+          acknowledgements.await().forEach(response::addAcknowledgeResult);
           search.run();
           long pauseNanos =
               quota
@@ -110,14 +110,15 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
   private static ShareSession session(
       ShareFetchContext parts, ShareFetchRequestData request, Call call) {
     ShareSessions sessions = parts.sessions();
-    ShareSession.Key key = sessions.admit(request.groupId(), request.memberId(), call);
+    ShareSession.Key key =
+        sessions.authorizedSessionKey(request.groupId(), request.memberId(), call);
     check(request);
     awaitAdded(parts, request, call);
     int epoch = request.shareSessionEpoch();
     ShareSession session =
         epoch == ShareSessions.OPENING_EPOCH
             ? sessions.open(key, call.client().connectionId())
-            : sessions.next(key, epoch);
+            : sessions.continueSession(key, epoch);
     List<SharePartitionKey> forgotten = new ArrayList<>();
     request
         .forgottenTopicsData()
@@ -127,7 +128,9 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
                 .forEach(each -> forgotten.add(session.keyOf(topic.topicId(), each))));
     if (epoch != ShareSessions.CLOSING_EPOCH
         && !session.update(
-            named(request, session), forgotten, each -> parts.isReadable(each, call))) {
+            requestedPartitions(request, session),
+            forgotten,
+            each -> parts.isReadable(each, call))) {
       sessions.close(session);
       throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
           "The broker's heap has no space for this share session.");
@@ -175,7 +178,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     }
   }
 
-  private static List<SharePartitionKey> named(
+  private static List<SharePartitionKey> requestedPartitions(
       ShareFetchRequestData request, ShareSession session) {
     List<SharePartitionKey> keys = new ArrayList<>();
     request
@@ -187,9 +190,10 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     return keys;
   }
 
-  private RecordSearch.Wanted wanted(ShareFetchRequestData request, int allowedBytes) {
+  private RecordSearch.FetchLimitsOfRequest limitsOf(
+      ShareFetchRequestData request, int allowedBytes) {
     int maxBytes = Math.clamp(request.maxBytes(), 0, Math.min(allowedBytes, fetchMaxBytes));
-    return new RecordSearch.Wanted(
+    return new RecordSearch.FetchLimitsOfRequest(
         new Acquisition.Limits(
             request.maxRecords(),
             request.shareAcquireMode() == BATCH_OPTIMIZED,

@@ -46,24 +46,24 @@ final class ShareFetchResponseBuilder {
     return isComplete;
   }
 
-  void acknowledged(SharePartitionKey key, ApiError outcome) {
+  void addAcknowledgeResult(SharePartitionKey key, ApiError outcome) {
     partition(key)
         .setAcknowledgeErrorCode(outcome.error().code())
         .setAcknowledgeErrorMessage(outcome.message());
-    redirect(key, outcome.error());
+    addLeaderHint(key, outcome.error());
   }
 
-  void failed(SharePartitionKey key, ApiException failure) {
+  void addError(SharePartitionKey key, ApiException failure) {
     Errors error = Errors.forException(failure);
     // The text of a storage error may name a file.
     partition(key)
         .setErrorCode(error.code())
         .setErrorMessage(
             error == Errors.KAFKA_STORAGE_ERROR ? error.message() : failure.getMessage());
-    redirect(key, error);
+    addLeaderHint(key, error);
   }
 
-  void delivered(SharePartitionKey key, String topic, Delivery delivery) {
+  void addDelivery(SharePartitionKey key, String topic, Delivery delivery) {
     int bytes = delivery.batches().sizeInBytes();
     files.add(delivery.batches());
     partition(key).setRecords(delivery.batches()).setAcquiredRecords(delivery.ranges());
@@ -103,9 +103,9 @@ final class ShareFetchResponseBuilder {
     return partition;
   }
 
-  private void redirect(SharePartitionKey key, Errors error) {
+  private void addLeaderHint(SharePartitionKey key, Errors error) {
     parts
-        .redirect(key, error, call)
+        .leaderHintFor(key, error, call)
         .ifPresent(leader -> {
           partition(key).currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
           if (leader.endpoint().isPresent() && response.nodeEndpoints().find(leader.id()) == null) {

@@ -82,7 +82,7 @@ final class ShareSession {
   }
 
   /** Advances the session epoch if the request has the expected one, and returns whether it had. */
-  boolean advance(int epoch) {
+  boolean advanceEpoch(int epoch) {
     return lock.locked(() -> {
       if (epoch != nextEpoch) {
         return false;
@@ -95,6 +95,7 @@ final class ShareSession {
   /**
    * Adds partitions to the session and removes forgotten ones. Returns false if the heap has no
    * space for them, in which case the caller must close the session.
+   *
    * <p>Unknown or unauthorized partitions are kept, because a client may learn of a topic before
    * this broker does. They have a lower heap limit, since a client can invent any number.
    */
@@ -119,7 +120,7 @@ final class ShareSession {
             .getOrDefault(each, Optional.empty())
             .ifPresent(joined -> joined.leave(key.member(), false));
         fetched.remove(each);
-        uncount(each);
+        uncountIfUnreadable(each);
       }
       long moreBytes =
           SESSION_BYTES
@@ -163,13 +164,13 @@ final class ShareSession {
       if (isNew) {
         fetched.put(partition.key(), joined);
         partition.join(key.member());
-        uncount(partition.key());
+        uncountIfUnreadable(partition.key());
       }
       return isNew;
     });
   }
 
-  private void uncount(SharePartitionKey partition) {
+  private void uncountIfUnreadable(SharePartitionKey partition) {
     if (unreadable.remove(partition)) {
       memory.uncountUnreadable(PARTITION_BYTES);
     }
@@ -186,7 +187,7 @@ final class ShareSession {
       fetched
           .values()
           .forEach(each -> each.ifPresent(joined -> joined.leave(key.member(), release)));
-      fetched.keySet().forEach(this::uncount);
+      fetched.keySet().forEach(this::uncountIfUnreadable);
       fetched.clear();
       memory.add(key.group(), -chargedBytes);
       chargedBytes = 0;

@@ -47,10 +47,12 @@ public final class ShareSessions {
   /**
    * Validates and authorizes a request's group and member IDs, and returns the key of their share
    * session.
+   *
    * @throws ApiException if share groups are disabled, an ID is invalid, or the client may not read
-   * the group
+   *     the group
    */
-  ShareSession.Key admit(@Nullable String group, @Nullable String member, Call call) {
+  ShareSession.Key authorizedSessionKey(
+      @Nullable String group, @Nullable String member, Call call) {
     if (Features.shareVersion(context.images().get()) < 1) {
       throw new UnsupportedVersionException(
           "Share groups need the feature share.version 1 or higher.");
@@ -93,14 +95,15 @@ public final class ShareSessions {
 
   /**
    * Returns the existing share session for a follow-up request, and advances its epoch.
+   *
    * @throws ApiException SHARE_SESSION_NOT_FOUND or INVALID_SHARE_SESSION_EPOCH
    */
-  ShareSession next(ShareSession.Key key, int epoch) {
+  ShareSession continueSession(ShareSession.Key key, int epoch) {
     ShareSession session = sessions.get(key);
     if (session == null && epoch != OPENING_EPOCH) {
       throw Errors.SHARE_SESSION_NOT_FOUND.exception();
     }
-    if (session == null || (epoch != CLOSING_EPOCH && !session.advance(epoch))) {
+    if (session == null || (epoch != CLOSING_EPOCH && !session.advanceEpoch(epoch))) {
       throw Errors.INVALID_SHARE_SESSION_EPOCH.exception();
     }
     return session;

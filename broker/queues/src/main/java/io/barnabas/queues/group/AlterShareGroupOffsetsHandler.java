@@ -44,7 +44,8 @@ final class AlterShareGroupOffsetsHandler extends Handler<AlterShareGroupOffsets
       call.respond(response);
     } else {
       var command = new ShareCommand.ResetOffsets(id, offsets, groups.clients().apply(call));
-      groups.change(call, id, command, response, AlterShareGroupOffsetsHandler::refusal);
+      groups.submitOffsetChange(
+          call, id, command, response, AlterShareGroupOffsetsHandler::refusal);
     }
   }
 

@@ -59,7 +59,8 @@ final class DeleteShareGroupOffsetsHandler extends Handler<DeleteShareGroupOffse
               .map(it -> it.topicId())
               .toList();
       var command = new ShareCommand.DeleteOffsets(id, topics, groups.clients().apply(call));
-      groups.change(call, id, command, response, DeleteShareGroupOffsetsHandler::refusal);
+      groups.submitOffsetChange(
+          call, id, command, response, DeleteShareGroupOffsetsHandler::refusal);
     }
   }
 

@@ -165,7 +165,7 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
    */
   private CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(List<Draft> drafts) {
     Set<TopicIdPartition> partitions = new LinkedHashSet<>();
-    drafts.forEach(draft -> partitions.addAll(draft.positions().known().keySet()));
+    drafts.forEach(draft -> partitions.addAll(draft.positions().knownPositions().keySet()));
     ClusterImage image = groups.coordinator().image();
     Map<TopicIdPartition, Long> ends = new HashMap<>();
     Map<Integer, List<TopicIdPartition>> elsewhere = new TreeMap<>();
@@ -192,12 +192,13 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
   }
 
   private static ApiMessage response(List<Draft> drafts, Map<TopicIdPartition, Long> ends) {
-    drafts.forEach(it -> it.group().topics().forEach(topic -> fill(topic, it.positions(), ends)));
+    drafts.forEach(
+        it -> it.group().topics().forEach(topic -> fillOffsetsAndLag(topic, it.positions(), ends)));
     return new DescribeShareGroupOffsetsResponseData()
         .setGroups(drafts.stream().map(Draft::group).toList());
   }
 
-  private static void fill(
+  private static void fillOffsetsAndLag(
       DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic topic,
       SharePositions positions,
       Map<TopicIdPartition, Long> ends) {

@@ -33,6 +33,7 @@ final class ShareAssignor {
   /**
    * Computes the partitions of each share group member, by member ID. The result has an entry for
    * every member.
+   *
    * @param partitions the partitions of topics to which at least one member subscribes
    */
   static Map<String, NavigableSet<PartitionId>> assign(
@@ -48,7 +49,7 @@ final class ShareAssignor {
       SortedMap<String, AssignorInput.Member> subscribers = new TreeMap<>(members);
       subscribers.values().removeIf(it -> !it.topics().contains(pool.getFirst().topic()));
       ShareAssignor assignor = new ShareAssignor(subscribers);
-      assignor.share(pool);
+      assignor.assignPool(pool);
       all.forEach((id, share) -> share.addAll(assignor.shareOf(id)));
     }
     return all;
@@ -58,22 +59,22 @@ final class ShareAssignor {
     return shares.computeIfAbsent(member, _ -> new TreeSet<>());
   }
 
-  private void share(List<PartitionId> pool) {
+  private void assignPool(List<PartitionId> pool) {
     int sharing = Math.ceilDiv(members.size(), pool.size());
     pool.forEach(partition -> needed.put(partition, sharing));
     int least = sharing * pool.size() / members.size();
     int withOneMore = sharing * pool.size() % members.size();
-    members.forEach((id, member) -> keep(id, member, least));
+    members.forEach((id, member) -> keepPreviousPartitions(id, member, least));
     for (Map.Entry<String, AssignorInput.Member> each : members.entrySet()) {
       if (withOneMore > 0) {
-        keep(each.getKey(), each.getValue(), least + 1);
+        keepPreviousPartitions(each.getKey(), each.getValue(), least + 1);
         withOneMore -= shareOf(each.getKey()).size() > least ? 1 : 0;
       }
     }
-    fill();
+    assignRemainingToLeastLoaded();
   }
 
-  private void keep(String id, AssignorInput.Member member, int maxPartitions) {
+  private void keepPreviousPartitions(String id, AssignorInput.Member member, int maxPartitions) {
     NavigableSet<PartitionId> share = shareOf(id);
     for (PartitionId partition :
         member.before().subSet(needed.firstKey(), true, needed.lastKey(), true)) {
@@ -85,7 +86,7 @@ final class ShareAssignor {
     }
   }
 
-  private void fill() {
+  private void assignRemainingToLeastLoaded() {
     NavigableSet<String> byLoad =
         new TreeSet<>(
             Comparator.<String>comparingInt(id -> shareOf(id).size())

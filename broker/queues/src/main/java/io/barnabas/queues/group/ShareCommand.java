@@ -26,8 +26,9 @@ sealed interface ShareCommand extends GroupCommand.Extension {
   /**
    * The command that reports back which of a task's initializations and deletions the share
    * coordinator has completed.
+   *
    * @param storedEpochs for each completed change, its state epoch, or the higher one that fenced
-   * it
+   *     it
    */
   record StateChanged(ShareTask task, Map<PartitionId, Integer> storedEpochs)
       implements ShareCommand {}

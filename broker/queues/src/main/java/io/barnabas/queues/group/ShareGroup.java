@@ -29,6 +29,7 @@ import org.pcollections.TreePSet;
 /**
  * The immutable state of a share group, whose members may consume the same partition. It has no
  * committed offsets, and never expires.
+ *
  * @param metadataHash the hash of the partitions that were assignable at the current group epoch
  * @param topics the topics in which the group has share partitions, subscribed or not
  * @param isDeleting whether the group is deleted once the state of its last share partition is
@@ -61,11 +62,11 @@ record ShareGroup(
 
   @Override
   public String stateText() {
-    return isVacant() ? "Empty" : STABLE;
+    return hasNoMembers() ? "Empty" : STABLE;
   }
 
   @Override
-  public boolean takesOffsets() {
+  public boolean supportsCommittedOffsets() {
     return false;
   }
 
@@ -82,7 +83,7 @@ record ShareGroup(
 
   @Override
   public Optional<Set<String>> subscribedTopics() {
-    return Optional.of(subscribed());
+    return Optional.of(subscribedTopicNames());
   }
 
   @Override
@@ -90,14 +91,14 @@ record ShareGroup(
     return topics.values().stream().map(ShareTopic::name);
   }
 
-  Set<String> subscribed() {
+  Set<String> subscribedTopicNames() {
     Set<String> names = new TreeSet<>();
     members().values().forEach(member -> names.addAll(member.metadata().topics()));
     return names;
   }
 
   /** Returns the group's partitions whose state the share coordinator has initialized. */
-  List<TopicIdPartition> initialized() {
+  List<TopicIdPartition> initializedPartitions() {
     return topics.values().stream()
         .flatMap(
             it -> it.initialized().stream().map(n -> new TopicIdPartition(it.id(), n, it.name())))
@@ -115,7 +116,7 @@ record ShareGroup(
     return names.stream().flatMap(name -> image.topicByName(name).stream()).map(this::topic);
   }
 
-  ShareTask task() {
+  ShareTask pendingTask() {
     SortedMap<PartitionId, ShareTask.Change> changes = new TreeMap<>();
     topics.forEach((topicId, topic) ->
         topic.pending().forEach((n, change) -> changes.put(new PartitionId(topicId, n), change)));
@@ -130,7 +131,7 @@ record ShareGroup(
     }
     for (ShareMember member : members().values()) {
       ShareMember.Metadata sent = member.metadata();
-      bytes += GroupBytes.ofOwner(member.id()) + bytesOf(sent.clientId());
+      bytes += GroupBytes.groupOrMemberBytes(member.id()) + bytesOf(sent.clientId());
       bytes += GroupBytes.ofText(sent.rackId()) + GroupBytes.ofTexts(sent.topics());
       bytes += GroupBytes.ofAssignment(member.current().assigned(), Map.of());
     }
@@ -163,7 +164,7 @@ record ShareGroup(
     return new ShareGroup(id, core, metadataHash, changed, isDeleting, waiters);
   }
 
-  ShareGroup deleting(boolean ends) {
+  ShareGroup withDeleting(boolean ends) {
     return new ShareGroup(id, core, metadataHash, topics, ends, waiters);
   }
 

@@ -48,12 +48,12 @@ public final class ShareGroupExtension implements GroupExtension {
       GroupStep step, GroupCommand.Extension command, long waiter, ClusterImage image) {
     return switch ((ShareCommand) command) {
       case ShareCommand.Heartbeat beat ->
-          step.heartbeat(
+          step.decideHeartbeat(
               waiter, () -> heartbeats.decide(step, beat, image), ShareHeartbeats::refusal);
       case ShareCommand.ResetOffsets reset ->
-          step.change(waiter, () -> ShareOffsets.reset(step, reset, image, waiter));
+          step.decideChange(waiter, () -> ShareOffsets.reset(step, reset, image, waiter));
       case ShareCommand.DeleteOffsets delete ->
-          step.change(waiter, () -> ShareOffsets.delete(step, delete, image, waiter));
+          step.decideChange(waiter, () -> ShareOffsets.delete(step, delete, image, waiter));
       case ShareCommand.StateChanged outcome -> {
         members.stateChanged(step, outcome);
         step.respond(waiter, Errors.NONE);
@@ -92,7 +92,7 @@ public final class ShareGroupExtension implements GroupExtension {
 
   @Override
   public CompletableFuture<Map<TopicIdPartition, Long>> positions(Group group) {
-    return SharePositions.read(store, group.id(), ((ShareGroup) group).initialized())
-        .thenApply(SharePositions::known);
+    return SharePositions.read(store, group.id(), ((ShareGroup) group).initializedPartitions())
+        .thenApply(SharePositions::knownPositions);
   }
 }

@@ -91,8 +91,9 @@ final class ShareGroupRecords extends EpochRecords<ShareGroup, ShareMember, Part
   }
 
   @Override
-  protected ShareGroup replayOwn(ShareGroup group, FieldReader key, Optional<ByteBuffer> value) {
-    ShareGroup bare = group.withTopics(TreePMap.empty()).deleting(false);
+  protected ShareGroup replayTypeSpecificRecord(
+      ShareGroup group, FieldReader key, Optional<ByteBuffer> value) {
+    ShareGroup bare = group.withTopics(TreePMap.empty()).withDeleting(false);
     return value
         .map(it -> ShareTopicFields.read(new FieldReader(it, VERSION, 0), bare))
         .orElse(bare);
@@ -108,7 +109,7 @@ final class ShareGroupRecords extends EpochRecords<ShareGroup, ShareMember, Part
       return super.replay(state, key, value);
     }
     int epoch = value.map(it -> ByteBuffer.wrap(it.array()).getInt(Short.BYTES)).orElse(0);
-    return state.with(ShareTasks.of(state).inEpoch(epoch));
+    return state.with(ShareTasks.of(state).withLastStateEpoch(epoch));
   }
 
   List<CoordinatorRecord> tombstones(ShareGroup group) {

@@ -34,7 +34,7 @@ public final class ShareGroupTopics implements AutoCloseable {
    * Asks the group's coordinator for the names of the topics in which a share group has state. The
    * result is empty for an unknown group, and the future fails if the coordinator is unavailable.
    */
-  public CompletableFuture<Set<String>> of(String group) {
+  public CompletableFuture<Set<String>> topicsOfGroup(String group) {
     ClusterImage image = images.get();
     if (image.topicByName(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
       return CompletableFuture.completedFuture(Set.of());

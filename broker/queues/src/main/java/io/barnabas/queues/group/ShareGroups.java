@@ -24,6 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The feature that serves the group coordinator's APIs for share groups, and gives their handlers
  * access to the coordinator.
+ *
  * @param clients gives the client ID and host of a request's sender
  */
 public record ShareGroups(
@@ -61,7 +62,7 @@ public record ShareGroups(
    * Submits a reset or deletion of a share group's offsets to the coordinator. Sends the prepared
    * response if it succeeds, and the refusal otherwise.
    */
-  void change(
+  void submitOffsetChange(
       Call call,
       String group,
       GroupCommand command,

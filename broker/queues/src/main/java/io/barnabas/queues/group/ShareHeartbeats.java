@@ -53,18 +53,18 @@ final class ShareHeartbeats {
     check(request);
     ShareGroup group =
         ShareMembership.find(
-            step.state(), request.groupId(), request.memberEpoch() == EpochMember.JOINS);
+            step.state(), request.groupId(), request.memberEpoch() == EpochMember.JOIN_EPOCH);
     ShareLimits limits = lookup.of(image, group.id());
     ShareMember before = sender(group, request, limits.maxSize());
     var response = new ShareGroupHeartbeatResponseData().setMemberId(before.id());
-    if (request.memberEpoch() == EpochMember.LEAVES) {
+    if (request.memberEpoch() == EpochMember.LEAVE_EPOCH) {
       members.remove(step, group, before, GroupCause.MEMBER_LEFT);
-      return response.setMemberEpoch(EpochMember.LEAVES);
+      return response.setMemberEpoch(EpochMember.LEAVE_EPOCH);
     }
     ShareMember sent = before.with(merged(before.metadata(), command));
     group = members.update(step, group, sent, image);
     ShareMember after = members.reconcile(step, group, sent);
-    step.timer(new GroupTimer.Session(group.id(), after.id()), limits.sessionTimeoutMs());
+    step.setTimer(new GroupTimer.Session(group.id(), after.id()), limits.sessionTimeoutMs());
 
     Set<PartitionId> assigned = after.current().assigned().keySet();
     boolean mayHaveMissedResponse =
@@ -95,10 +95,10 @@ final class ShareHeartbeats {
         "MemberId must have 1 to " + MAX_MEMBER_ID_LENGTH + " characters.");
     require(!request.groupId().isBlank(), "GroupId must not be empty.");
     require(request.rackId() == null || !request.rackId().isBlank(), "RackId must not be empty.");
-    require(request.memberEpoch() >= EpochMember.LEAVES, "MemberEpoch must be at least -1.");
+    require(request.memberEpoch() >= EpochMember.LEAVE_EPOCH, "MemberEpoch must be at least -1.");
     List<String> topics = request.subscribedTopicNames();
     require(
-        request.memberEpoch() != EpochMember.JOINS || (topics != null && !topics.isEmpty()),
+        request.memberEpoch() != EpochMember.JOIN_EPOCH || (topics != null && !topics.isEmpty()),
         "A member that joins must send SubscribedTopicNames.");
   }
 
@@ -118,7 +118,7 @@ final class ShareHeartbeats {
     int epoch = request.memberEpoch();
     ShareMember known = group.members().get(request.memberId());
     if (known == null) {
-      if (epoch != EpochMember.JOINS) {
+      if (epoch != EpochMember.JOIN_EPOCH) {
         throw new UnknownMemberIdException(
             "Group %s has no member %s.".formatted(group.id(), request.memberId()));
       } else if (group.members().size() >= maxSize) {
@@ -127,7 +127,7 @@ final class ShareHeartbeats {
       }
       return ShareMember.named(request.memberId());
     }
-    if (epoch > EpochMember.JOINS
+    if (epoch > EpochMember.JOIN_EPOCH
         && epoch != known.epoch()
         && epoch != known.current().previousEpoch()) {
       throw new FencedMemberEpochException(

@@ -51,6 +51,7 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
   /**
    * Returns the share group that a command changes, or a new empty one if the ID is unused and
    * {@code creates} is true.
+   *
    * @throws ApiException if the group is missing, has another type, or is being deleted
    */
   static ShareGroup find(GroupsState state, String id, boolean creates) {
@@ -69,14 +70,14 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
     Optional<ShareMember.Metadata> was = before.member(sent.id()).map(ShareMember::metadata);
     ShareGroup group = before;
     if (!was.equals(Optional.of(sent.metadata()))) {
-      group = step.write(group.with(sent), records().member(group.id(), sent));
+      group = step.write(group.with(sent), records().memberMetadataRecord(group.id(), sent));
     }
     group = SharePartitionChanges.initializeSubscribed(step, group, image);
     if (was.isEmpty() || !was.get().topics().equals(sent.metadata().topics())) {
       GroupCause cause = was.isEmpty() ? GroupCause.MEMBER_JOINED : GroupCause.SUBSCRIPTION_CHANGED;
       group = beginEpoch(step, group.withHash(hash(group)), GroupTrigger.of(cause, sent.name()));
     }
-    return retarget(step, group, GroupCause.TOPICS_CHANGED);
+    return updateTargetAssignment(step, group, GroupCause.TOPICS_CHANGED);
   }
 
   /**
@@ -90,20 +91,22 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
         .ifPresent(it -> SharePartitionChanges.complete(step, it, outcome));
     records()
         .find(step.state(), id)
-        .ifPresent(it -> retarget(step, it, GroupCause.PARTITIONS_INITIALIZED));
+        .ifPresent(it -> updateTargetAssignment(step, it, GroupCause.PARTITIONS_INITIALIZED));
   }
 
-  private ShareGroup retarget(GroupStep step, ShareGroup before, GroupCause cause) {
+  private ShareGroup updateTargetAssignment(GroupStep step, ShareGroup before, GroupCause cause) {
     long hash = hash(before);
     ShareGroup group =
         hash == before.metadataHash()
             ? before
             : beginEpoch(step, before.withHash(hash), GroupTrigger.of(cause));
-    return group.needsTargets() ? assign(step, group, targets(group), step.nowMs()) : group;
+    return group.needsTargets()
+        ? storeTargetAssignment(step, group, targets(group), step.nowMs())
+        : group;
   }
 
-  private static List<ShareTopic> assignable(ShareGroup group) {
-    Set<String> names = group.subscribed();
+  private static List<ShareTopic> assignableTopics(ShareGroup group) {
+    Set<String> names = group.subscribedTopicNames();
     return group.topics().values().stream()
         .filter(it -> names.contains(it.name()) && !it.initialized().isEmpty())
         .toList();
@@ -114,14 +117,14 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
    * Counts suffice, because single partitions are only removed while the group has no members.
    */
   private static long hash(ShareGroup group) {
-    List<ShareTopic> topics = assignable(group);
+    List<ShareTopic> topics = assignableTopics(group);
     FieldWriter seen = new FieldWriter();
     topics.forEach(topic -> seen.uuid(topic.id()).int32(topic.initialized().size()));
     return topics.isEmpty() ? 0 : seen.hash();
   }
 
   private static Map<String, NavigableSet<PartitionId>> targets(ShareGroup group) {
-    List<ShareTopic> topics = assignable(group);
+    List<ShareTopic> topics = assignableTopics(group);
     SortedMap<String, AssignorInput.Member> members = new TreeMap<>();
     for (ShareMember member : group.members().values()) {
       SortedSet<Uuid> ids =
@@ -152,7 +155,7 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
         member.with(
             new CurrentAssignment<>(
                 epoch, member.epoch(), CurrentAssignment.State.STABLE, assigned, new TreeMap<>()));
-    move(step, group, moved);
+    storeCurrentAssignment(step, group, moved);
     return moved;
   }
 }

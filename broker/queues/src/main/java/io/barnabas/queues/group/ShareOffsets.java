@@ -28,10 +28,11 @@ final class ShareOffsets {
    */
   static void reset(
       GroupStep step, ShareCommand.ResetOffsets command, ClusterImage image, long waiter) {
-    ShareGroup before = vacant(ShareMembership.find(step.state(), command.group(), true));
-    ShareGroup group = before.inEpoch(before.epoch() + 1).assigned(before.epoch() + 1, 0);
-    step.write(group, ShareGroupRecords.FORMAT.epoch(group));
-    step.write(group, ShareGroupRecords.FORMAT.targetEpoch(group));
+    ShareGroup before = requireNoMembers(ShareMembership.find(step.state(), command.group(), true));
+    ShareGroup group =
+        before.withEpoch(before.epoch() + 1).withAssignmentEpoch(before.epoch() + 1, 0);
+    step.write(group, ShareGroupRecords.FORMAT.groupEpochRecord(group));
+    step.write(group, ShareGroupRecords.FORMAT.assignmentEpochRecord(group));
     int epoch = SharePartitionChanges.nextStateEpoch(step, group);
     List<GroupEvent.Offset> moved = new ArrayList<>();
     for (Map.Entry<PartitionId, Long> each : command.startOffsets().entrySet()) {
@@ -55,7 +56,8 @@ final class ShareOffsets {
 
   static void delete(
       GroupStep step, ShareCommand.DeleteOffsets command, ClusterImage image, long waiter) {
-    ShareGroup before = vacant(ShareMembership.find(step.state(), command.group(), false));
+    ShareGroup before =
+        requireNoMembers(ShareMembership.find(step.state(), command.group(), false));
     int epoch = SharePartitionChanges.nextStateEpoch(step, before);
     ShareGroup group = before;
     for (TopicImage topic :
@@ -64,7 +66,7 @@ final class ShareOffsets {
           group.withTopic(
               group
                   .topic(topic)
-                  .deleting(epoch)
+                  .withAllPendingDeletion(epoch)
                   .withFirstPartitionCount(topic.partitions().size()));
     }
     SharePartitionChanges.recordLoss(
@@ -77,19 +79,19 @@ final class ShareOffsets {
 
   /** Deletes the state of all share partitions, and then the group. */
   static void deleteGroup(GroupStep step, String id, long waiter) {
-    ShareGroup before = vacant(ShareReads.group(step.state(), id));
+    ShareGroup before = requireNoMembers(ShareReads.group(step.state(), id));
     int epoch = SharePartitionChanges.nextStateEpoch(step, before);
-    ShareGroup group = before.deleting(true);
+    ShareGroup group = before.withDeleting(true);
     if (!before.isDeleting()) {
       for (ShareTopic topic : before.topics().values()) {
-        group = group.withTopic(topic.deleting(epoch));
+        group = group.withTopic(topic.withAllPendingDeletion(epoch));
       }
     }
     SharePartitionChanges.storeAndAwait(step, before, group, waiter);
   }
 
-  private static ShareGroup vacant(ShareGroup group) {
-    if (!group.isVacant()) {
+  private static ShareGroup requireNoMembers(ShareGroup group) {
+    if (!group.hasNoMembers()) {
       throw Errors.NON_EMPTY_GROUP.exception();
     }
     return group;

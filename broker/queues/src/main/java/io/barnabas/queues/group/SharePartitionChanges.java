@@ -45,7 +45,7 @@ final class SharePartitionChanges {
   /** Begins to initialize the subscribed partitions that have no state. */
   static ShareGroup initializeSubscribed(GroupStep step, ShareGroup before, ClusterImage image) {
     List<TopicImage> incomplete =
-        before.subscribed().stream()
+        before.subscribedTopicNames().stream()
             .flatMap(name -> image.topicByName(name).stream())
             .filter(it -> before.topic(it).size() < it.partitions().size())
             .toList();
@@ -96,25 +96,25 @@ final class SharePartitionChanges {
 
   /** Stores a command's changes, and responds when the group has none pending. */
   static void storeAndAwait(GroupStep step, ShareGroup before, ShareGroup changed, long waiter) {
-    step.timer(new ShareTimer.Wait(changed.id(), waiter), MAX_WAIT_MS);
+    step.setTimer(new ShareTimer.Wait(changed.id(), waiter), MAX_WAIT_MS);
     store(step, before, changed.withWaiters(changed.waiters().plus(waiter)));
   }
 
   private static ShareGroup store(GroupStep step, ShareGroup before, ShareGroup changed) {
-    ShareTask task = changed.task();
+    ShareTask task = changed.pendingTask();
     raiseStateEpoch(step, task.changes().values().stream().map(ShareTask.Change::stateEpoch));
-    step.keep(ShareTasks.of(step.state()).without(before.task()).with(task));
+    step.updateInMemory(ShareTasks.of(step.state()).without(before.pendingTask()).with(task));
     ShareGroup group = changed;
     if (task.changes().isEmpty()) {
       for (long waiter : group.waiters()) {
-        step.cancel(new ShareTimer.Wait(group.id(), waiter));
+        step.cancelTimer(new ShareTimer.Wait(group.id(), waiter));
         step.respond(waiter, Errors.NONE);
       }
       group = group.withWaiters(TreePSet.empty());
     }
     if (group.isDeleting() && group.topics().isEmpty()) {
-      step.forget(group.id());
-      step.history(group.id()).forget();
+      step.delete(group.id());
+      step.history(group.id()).deleteHistory();
       return group;
     }
     return step.write(group, ShareGroupRecords.topics(group));
@@ -124,7 +124,7 @@ final class SharePartitionChanges {
     int epoch = used.reduce(0, Math::max);
     ShareTasks tasks = ShareTasks.of(step.state());
     if (epoch > tasks.lastStateEpoch()) {
-      step.write(tasks.inEpoch(epoch), ShareGroupRecords.lastStateEpoch(epoch));
+      step.write(tasks.withLastStateEpoch(epoch), ShareGroupRecords.lastStateEpoch(epoch));
     }
   }
 
@@ -134,14 +134,14 @@ final class SharePartitionChanges {
    */
   static void waitTimedOut(GroupStep step, ShareTimer.Wait timer) {
     ShareGroup group = ShareReads.group(step.state(), timer.group());
-    step.keep(group.withWaiters(group.waiters().minus(timer.waiter())));
+    step.updateInMemory(group.withWaiters(group.waiters().minus(timer.waiter())));
     step.respond(timer.waiter(), Errors.COORDINATOR_NOT_AVAILABLE);
   }
 
   /** Resumes the pending changes, and finds the topics that were deleted before the load. */
   static void loaded(GroupStep step, ClusterImage image) {
     for (ShareGroup group : ShareReads.all(step.state())) {
-      step.keep(ShareTasks.of(step.state()).with(group.task()));
+      step.updateInMemory(ShareTasks.of(step.state()).with(group.pendingTask()));
     }
     topicsDeleted(step, topic -> image.topicById(topic.id()).isEmpty());
   }
@@ -155,7 +155,7 @@ final class SharePartitionChanges {
               .map(ShareTopic::id)
               .toList();
       if (!gone.isEmpty()) {
-        step.timer(new ShareTimer.DropTopics(group.id(), gone), 0);
+        step.setTimer(new ShareTimer.DropTopics(group.id(), gone), 0);
       }
     }
   }

@@ -39,7 +39,7 @@ record SharePositions(Map<TopicIdPartition, StateSummary> summaries) {
     return summary(id).position();
   }
 
-  Map<TopicIdPartition, Long> known() {
+  Map<TopicIdPartition, Long> knownPositions() {
     Map<TopicIdPartition, Long> known = new LinkedHashMap<>();
     summaries.keySet().forEach(id -> position(id).ifPresent(offset -> known.put(id, offset)));
     return known;

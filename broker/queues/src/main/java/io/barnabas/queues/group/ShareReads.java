@@ -38,6 +38,7 @@ final class ShareReads {
 
   /**
    * Builds the ShareGroupDescribe entry of a share group.
+   *
    * @throws GroupIdNotFoundException if there is no share group with this ID
    */
   static DescribedGroup describe(GroupsState state, String id) {

@@ -7,8 +7,9 @@ import org.pcollections.PSet;
 /**
  * The pending share coordinator tasks of all share groups in one partition of {@code
  * __consumer_offsets}.
+ *
  * @param lastStateEpoch the highest state epoch used so far. It outlives the groups, so that a late
- * request for a deleted group cannot change a new group with the same ID
+ *     request for a deleted group cannot change a new group with the same ID
  * @param due the tasks to run; derived from the groups and not stored
  */
 record ShareTasks(int lastStateEpoch, PSet<ShareTask> due) implements GroupsState.Extension {
@@ -18,7 +19,7 @@ record ShareTasks(int lastStateEpoch, PSet<ShareTask> due) implements GroupsStat
     return (ShareTasks) state.extension().orElse(NONE);
   }
 
-  ShareTasks inEpoch(int stateEpoch) {
+  ShareTasks withLastStateEpoch(int stateEpoch) {
     return new ShareTasks(stateEpoch, due);
   }
 

@@ -10,11 +10,12 @@ import org.pcollections.TreePSet;
 
 /**
  * A share group's partitions in one topic, by partition number. Immutable.
+ *
  * @param firstPartitionCount the topic's partition count when the group began to use it; partitions
- * added later are consumed from offset 0
+ *     added later are consumed from offset 0
  * @param initialized the partitions whose state exists, which may be assigned
  * @param pending the partitions with a change that the share coordinator has yet to apply; none of
- * them counts as initialized
+ *     them counts as initialized
  */
 record ShareTopic(
     Uuid id,
@@ -65,7 +66,7 @@ record ShareTopic(
     return new ShareTopic(id, name, firstPartitionCount, initialized, pending.minus(number));
   }
 
-  ShareTopic deleting(int stateEpoch) {
+  ShareTopic withAllPendingDeletion(int stateEpoch) {
     ShareTopic topic = this;
     for (int number : numbers()) {
       topic = topic.withPending(number, new ShareTask.Delete(stateEpoch));

@@ -89,7 +89,7 @@ final class ShareTopicFields {
     boolean isDeleting = own.isPresent() && own.get().int8() != 0;
     own.ifPresent(fields -> readPending(fields, topics));
     topics.values().removeIf(topic -> topic.size() == 0);
-    return bare.withTopics(TreePMap.from(topics)).deleting(isDeleting);
+    return bare.withTopics(TreePMap.from(topics)).withDeleting(isDeleting);
   }
 
   private static void readList(

@@ -11,8 +11,9 @@ import java.util.function.BooleanSupplier;
  * Passes the batches that one fetch reads to the delivery window, to acquire their records. It
  * takes the share partition's lock separately for each batch, so that acknowledgements never wait
  * for a disk read.
+ *
  * @param isWanted tests, under the lock, whether the share partition and the member's session still
- * exist
+ *     exist
  */
 record Acquirer(
     Monitor lock,
@@ -30,7 +31,7 @@ record Acquirer(
   }
 
   @Override
-  public boolean take(long from, LogBatch batch) {
+  public boolean acquireFrom(long from, LogBatch batch) {
     int before = acquisition.records();
     lock.runLocked(() -> {
       if (isWanted.getAsBoolean()) {

@@ -47,7 +47,7 @@ final class AcquisitionLimits {
    * Returns the maximum number of records that a member's waiting fetch may acquire, or 0 if the
    * member has left.
    */
-  long of(String member, int maxLocks, long acquirable, int waitingFetches) {
+  long maxRecordsFor(String member, int maxLocks, long acquirable, int waitingFetches) {
     Pace pace = members.get(member);
     if (pace == null) {
       return 0;

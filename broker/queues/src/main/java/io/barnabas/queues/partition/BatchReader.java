@@ -47,7 +47,7 @@ final class BatchReader {
      * Acquires records from the log's first batch at or after the offset {@code from}, and returns
      * whether any were acquired.
      */
-    boolean take(long from, LogBatch batch);
+    boolean acquireFrom(long from, LogBatch batch);
   }
 
   private final Replica replica;
@@ -67,6 +67,7 @@ final class BatchReader {
   /**
    * Reads batches and acquires their records, up to the byte limit. The caller must close the
    * returned batches.
+   *
    * @throws ApiException if the log cannot be read and nothing was acquired
    */
   StoredRecords read(int leaderEpoch, int maxBytes, boolean atLeastOneBatch) {
@@ -133,9 +134,9 @@ final class BatchReader {
       int end = position + region.length();
       BatchCursor cursor = new BatchCursor(region.file(), position, end, HEADER_CHUNK_BYTES);
       for (; position < end; position += cursor.size()) {
-        LogBatch batch = advance(cursor, next, read);
-        if (taker.take(next, batch)) {
-          keep(new FileRegion(region.file(), position, cursor.size()));
+        LogBatch batch = nextBatchHeader(cursor, next, read);
+        if (taker.acquireFrom(next, batch)) {
+          addRegion(new FileRegion(region.file(), position, cursor.size()));
         }
         next = taker.nextOffset(batch.lastOffset() + 1);
         if (next != batch.lastOffset() + 1) {
@@ -146,7 +147,7 @@ final class BatchReader {
     return next;
   }
 
-  private LogBatch advance(BatchCursor cursor, long from, ReplicaRead read) {
+  private LogBatch nextBatchHeader(BatchCursor cursor, long from, ReplicaRead read) {
     try {
       if (!cursor.advance()
           || !cursor.isHeaderPlausible(0)
@@ -165,7 +166,7 @@ final class BatchReader {
         (attributes & BatchFormat.CONTROL) == 0
             && cursor.size() > BatchFormat.HEADER_BYTES
             && ((attributes & BatchFormat.TRANSACTIONAL) == 0
-                || !isHidden(
+                || !isAbortedAndSkipped(
                     header.getLong(cursor.bufferIndex() + BatchFormat.PRODUCER_ID),
                     cursor.baseOffset(),
                     read));
@@ -173,11 +174,11 @@ final class BatchReader {
         cursor.baseOffset(), cursor.lastOffset(), cursor.maxTimestamp(), isDeliverable);
   }
 
-  private boolean isHidden(long producerId, long offset, ReplicaRead read) {
+  private boolean isAbortedAndSkipped(long producerId, long offset, ReplicaRead read) {
     return upTo == ReadLimit.LAST_STABLE_OFFSET && read.isAborted(producerId, offset);
   }
 
-  private void keep(FileRegion batch) {
+  private void addRegion(FileRegion batch) {
     sizeBytes += batch.length();
     FileRegion last = regions.isEmpty() ? null : regions.getLast();
     if (last != null

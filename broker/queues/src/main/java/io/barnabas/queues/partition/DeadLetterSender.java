@@ -33,7 +33,7 @@ final class DeadLetterSender {
      * Returns the next ranges of records that need dead letters. An empty list stops the sender,
      * and the share partition restarts it when there are more.
      */
-    List<StateRange> archiving();
+    List<StateRange> rangesAwaitingDeadLetters();
 
     /**
      * Marks the ranges as archived up to the given offset. {@code written} is false if they were
@@ -72,9 +72,9 @@ final class DeadLetterSender {
 
   private void run() {
     long pauseNanos = FIRST_PAUSE_NANOS;
-    for (List<StateRange> ranges = owner.archiving();
+    for (List<StateRange> ranges = owner.rangesAwaitingDeadLetters();
         !ranges.isEmpty();
-        ranges = owner.archiving()) {
+        ranges = owner.rangesAwaitingDeadLetters()) {
       // Until the state is stored, a new leader may deliver the records, and a member accept them.
       if (!writer.await(
           writer.flush(), context.world().clock().nanoTime() + MAX_PAUSE_NANOS * 30)) {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * One ShareFetch's right to acquire records from one share partition, and its place in the queue of
  * waiting fetches. Used by the fetch's thread.
+ *
  * <p>The fetch may acquire only after a state write that began after its arrival has succeeded. A
  * deposed leader's writes are fenced, so it cannot deliver a record that was accepted at the new
  * leader before the fetch arrived. Usually that write is the one that stores the fetch's own
@@ -30,7 +31,7 @@ public final class FetchClaim implements AutoCloseable {
     this.writer = writer;
     this.line = line;
     this.fetch = fetch;
-    ticket = writer.ticket();
+    ticket = writer.nextTicket();
   }
 
   public SharePartition partition() {
@@ -68,19 +69,20 @@ public final class FetchClaim implements AutoCloseable {
    * Joins the partition's queue of waiting fetches. The fetch is woken when it is first and records
    * may be available, or when the share partition is unloaded.
    */
-  public void enter() {
+  public void joinWaitQueue() {
     line.enter(fetch);
   }
 
   /**
    * Acquires records if this fetch is first in the queue and its state write is confirmed, and
    * otherwise returns empty.
+   *
    * @throws ApiException if the log cannot be read
    */
   public Optional<Delivery> acquire(
       String member, Acquisition.Limits limits, int maxBytes, boolean atLeastOneBatch) {
     confirmed = writer.isConfirmed(ticket);
-    if (!line.isFirst(fetch) || partition.acquirable() == 0) {
+    if (!line.isFirst(fetch) || partition.acquirableRecords() == 0) {
       return Optional.empty();
     }
     if (!confirmed) {
@@ -94,7 +96,7 @@ public final class FetchClaim implements AutoCloseable {
   @Override
   public void close() {
     line.leave(fetch);
-    if (line.size() > 0 && partition.acquirable() > 0) {
+    if (line.size() > 0 && partition.acquirableRecords() > 0) {
       line.wakeFirst();
     }
   }

@@ -63,7 +63,7 @@ public final class SharePartition {
   private final DeadLetterSender sender;
   private final WaitingFetches line = new WaitingFetches();
   private final Monitor lock;
-  private volatile @Nullable ApiException ended;
+  private volatile @Nullable ApiException unloadReason;
 
   // Guarded by lock.
   private final AcquisitionLimits pacing = new AcquisitionLimits();
@@ -99,11 +99,11 @@ public final class SharePartition {
 
   void start() {
     lock.runLocked(() -> {
-      if (ended != null) {
+      if (unloadReason != null) {
         return;
       }
       listener = replica.onHighWatermark(this::replicaChanged);
-      lastUsedMs = now().monotonicMs();
+      lastUsedMs = currentStepInputs().monotonicMs();
       nextCheckMs = lastUsedMs + CHECK_INTERVAL_MS;
       setTimer(nextCheckMs, lastUsedMs);
     });
@@ -118,11 +118,11 @@ public final class SharePartition {
    * Returns the error with which this share partition was unloaded, or empty while it still serves
    * requests.
    */
-  public Optional<ApiException> ended() {
-    return Optional.ofNullable(ended);
+  public Optional<ApiException> unloadReason() {
+    return Optional.ofNullable(unloadReason);
   }
 
-  boolean leads() {
+  boolean isStillLeader() {
     return replica.leadsSince(leaderEpoch) && replica.isLeader();
   }
 
@@ -132,7 +132,7 @@ public final class SharePartition {
    */
   private int currentEpoch() {
     int epoch = replica.leaderEpoch();
-    if (!leads()) {
+    if (!isStillLeader()) {
       throw notLeader();
     }
     return epoch;
@@ -150,9 +150,9 @@ public final class SharePartition {
   public void leave(String member, boolean release) {
     lock.runLocked(() -> {
       pacing.leave(member);
-      lastUsedMs = now().monotonicMs();
+      lastUsedMs = currentStepInputs().monotonicMs();
       if (release) {
-        change((state, now) -> state.releaseAll(member, now));
+        updateWindow((state, now) -> state.releaseAll(member, now));
       }
     });
   }
@@ -174,13 +174,13 @@ public final class SharePartition {
   public long acknowledge(String member, List<Acknowledgement> acknowledgements) {
     return lock.locked(() -> {
       DeliveryWindow state = window;
-      if (state == null || ended != null) {
-        throw ended().orElseGet(SharePartition::noLocks);
+      if (state == null || unloadReason != null) {
+        throw unloadReason().orElseGet(SharePartition::noLocks);
       }
       if (acknowledgements.getLast().lastOffset() >= replica.view().logEndOffset()) {
         throw new InvalidRequestException("An acknowledged offset is beyond the end of the log.");
       }
-      StepInputs now = now();
+      StepInputs now = currentStepInputs();
       state.acknowledge(member, acknowledgements, now);
       long done = 0;
       for (Acknowledgement each : acknowledgements) {
@@ -189,7 +189,7 @@ public final class SharePartition {
       }
       pacing.acknowledged(member, done, now.monotonicMs());
       long ticket = writer.flush();
-      followUp(state, now);
+      startFollowUpWork(state, now);
       return ticket;
     });
   }
@@ -217,7 +217,7 @@ public final class SharePartition {
   public Optional<ApiException> awaitDurable(long ticket, long deadlineNanos) {
     return writer.await(ticket, deadlineNanos)
         ? Optional.empty()
-        : ended()
+        : unloadReason()
             .or(() ->
                 Optional.of(
                     new TimeoutException(
@@ -225,14 +225,14 @@ public final class SharePartition {
   }
 
   /** How many records fetches may acquire now. */
-  public long acquirable() {
+  public long acquirableRecords() {
     ShareGroupConfig settings = config.get();
     return lock.locked(() -> {
-      if (window == null || ended != null) {
+      if (window == null || unloadReason != null) {
         return 0L;
       }
-      memory.account(window);
-      return window.acquirable(replica.readableEnd(readLimit(settings)), settings);
+      memory.updateAccountingAndLimits(window);
+      return window.acquirableRecords(replica.readableEnd(readLimit(settings)), settings);
     });
   }
 
@@ -256,18 +256,20 @@ public final class SharePartition {
    */
   Optional<Delivery> acquire(
       String member, Acquisition.Limits limits, int maxBytes, boolean atLeastOneBatch) {
-    StepInputs began = now();
-    long acquirable = acquirable();
+    StepInputs began = currentStepInputs();
+    long acquirable = acquirableRecords();
     Acquisition acquisition =
         new Acquisition(
             member,
             limits,
-            lock.locked(
-                () -> pacing.of(member, began.config().maxRecordLocks(), acquirable, line.size())));
+            lock.locked(() ->
+                pacing.maxRecordsFor(
+                    member, began.config().maxRecordLocks(), acquirable, line.size())));
     DeliveryWindow state = lock.locked(() -> Objects.requireNonNull(window));
     lock.runLocked(() -> state.skip(0, replica.view().logStartOffset() - 1));
     Acquirer acquirer =
-        new Acquirer(lock, state, () -> ended == null && pacing.has(member), acquisition, began);
+        new Acquirer(
+            lock, state, () -> unloadReason == null && pacing.has(member), acquisition, began);
     BatchReader reader = new BatchReader(replica, readLimit(began.config()), acquirer);
     long logChanges = line.logChanges();
     try {
@@ -285,7 +287,7 @@ public final class SharePartition {
       return Optional.empty();
     } finally {
       line.readEnded(logChanges, reader.isPending());
-      change((_, _) -> {});
+      updateWindow((_, _) -> {});
     }
   }
 
@@ -293,10 +295,10 @@ public final class SharePartition {
   public Optional<QueuePartition> report() {
     ShareGroupConfig settings = config.get();
     return lock.locked(() -> {
-      if (window == null || ended != null) {
+      if (window == null || unloadReason != null) {
         return Optional.empty();
       }
-      memory.account(window);
+      memory.updateAccountingAndLimits(window);
       DeliveryWindow.Counts counts = window.counts();
       long from = Math.max(window.endOffset(), replica.view().logStartOffset());
       long fresh = Math.max(0, replica.readableEnd(readLimit(settings)) - from);
@@ -348,9 +350,9 @@ public final class SharePartition {
    */
   void end(ApiException reason) {
     lock.runLocked(() -> {
-      if (ended == null) {
+      if (unloadReason == null) {
         onEnd.accept(this);
-        ended = reason;
+        unloadReason = reason;
         listener.cancel();
         timer.cancel();
         writer.close();
@@ -370,41 +372,41 @@ public final class SharePartition {
    * leadership was lost. It runs on the replica's threads, so it must not take the lock.
    */
   private void replicaChanged() {
-    if (leads()) {
+    if (isStillLeader()) {
       line.logChanged();
     } else {
       context.world().threads().startVirtual("barnabas-share-end", () -> end(notLeader()));
     }
   }
 
-  private void change(BiConsumer<DeliveryWindow, StepInputs> step) {
+  private void updateWindow(BiConsumer<DeliveryWindow, StepInputs> step) {
     lock.runLocked(() -> {
       DeliveryWindow state = window;
-      if (state != null && ended == null) {
-        StepInputs now = now();
+      if (state != null && unloadReason == null) {
+        StepInputs now = currentStepInputs();
         step.accept(state, now);
         if (state.hasChanges()) {
           long _ = writer.flush();
         }
-        followUp(state, now);
+        startFollowUpWork(state, now);
       }
     });
   }
 
-  private void followUp(DeliveryWindow state, StepInputs now) {
-    memory.account(state);
+  private void startFollowUpWork(DeliveryWindow state, StepInputs now) {
+    memory.updateAccountingAndLimits(state);
     if (!sending && state.counts().archiving() > 0) {
       sending = true;
       sender.start();
     }
     setTimer(state.nextDueMs(), now.monotonicMs());
-    if (line.size() > 0 && acquirable() > 0) {
+    if (line.size() > 0 && acquirableRecords() > 0) {
       line.wakeFirst();
     }
   }
 
   private void setTimer(long dueMs, long nowMs) {
-    if (dueMs < timerDueMs && ended == null) {
+    if (dueMs < timerDueMs && unloadReason == null) {
       World world = context.world();
       timer.cancel();
       timerDueMs = dueMs;
@@ -423,8 +425,9 @@ public final class SharePartition {
 
   private void timerExpired() {
     timerDueMs = Long.MAX_VALUE;
-    change((state, now) -> context.counters().lockTimeouts().add(state.advance(now)));
-    long nowMs = now().monotonicMs();
+    updateWindow(
+        (state, now) -> context.counters().lockTimeouts().add(state.expireLocksAndBackoffs(now)));
+    long nowMs = currentStepInputs().monotonicMs();
     if (nowMs >= nextCheckMs) {
       if (nowMs - lastUsedMs >= MAX_IDLE_MS) {
         endIfIdle();
@@ -435,7 +438,7 @@ public final class SharePartition {
     setTimer(nextCheckMs, nowMs);
   }
 
-  private StepInputs now() {
+  private StepInputs currentStepInputs() {
     Clock clock = context.world().clock();
     return new StepInputs(
         Math.floorDiv(clock.nanoTime(), 1_000_000), clock.wallTimeMillis(), config.get());
@@ -454,8 +457,8 @@ public final class SharePartition {
               ? stored
               : new StoredState(stored.stateEpoch(), resetOffset(), List.of());
       context.counters().loads().increment();
-      lock.runLocked(() -> window = new DeliveryWindow(state, now()));
-      change((_, _) -> {});
+      lock.runLocked(() -> window = new DeliveryWindow(state, currentStepInputs()));
+      updateWindow((_, _) -> {});
     }
 
     /**
@@ -463,7 +466,7 @@ public final class SharePartition {
      * which is the fallback, is read first so that no record falls between the two lookups.
      */
     private long resetOffset() {
-      StepInputs now = now();
+      StepInputs now = currentStepInputs();
       long end = offsetAt(ListOffsetsRequest.LATEST_TIMESTAMP);
       long found = offsetAt(now.config().offsetReset().timestampMs(now.wallMs()));
       return found < 0 ? end : found;
@@ -482,13 +485,13 @@ public final class SharePartition {
     }
 
     @Override
-    public void limited(OptionalInt records) {
-      lock.runLocked(() -> memory.storable(records));
+    public void setStorableRecords(OptionalInt records) {
+      lock.runLocked(() -> memory.setStorableRecords(records));
     }
 
     @Override
     public void confirmed() {
-      if (line.size() > 0 && acquirable() > 0) {
+      if (line.size() > 0 && acquirableRecords() > 0) {
         line.wakeFirst();
       }
     }
@@ -504,10 +507,12 @@ public final class SharePartition {
     }
 
     @Override
-    public List<StateRange> archiving() {
+    public List<StateRange> rangesAwaitingDeadLetters() {
       return lock.locked(() -> {
         List<StateRange> ranges =
-            window == null || ended != null ? List.of() : window.archiving(DEAD_LETTER_RANGES);
+            window == null || unloadReason != null
+                ? List.of()
+                : window.rangesAwaitingDeadLetters(DEAD_LETTER_RANGES);
         sending = !ranges.isEmpty();
         return ranges;
       });
@@ -515,7 +520,7 @@ public final class SharePartition {
 
     @Override
     public void archive(List<StateRange> ranges, long lastOffset, boolean written) {
-      change((state, _) -> state.archive(ranges, lastOffset, written));
+      updateWindow((state, _) -> state.archive(ranges, lastOffset, written));
     }
   }
 }

@@ -73,7 +73,7 @@ public final class SharePartitions implements AutoCloseable {
   public Optional<SharePartition> find(SharePartitionKey key) {
     SharePartition known = loaded.get(key);
     if (known != null) {
-      if (known.leads()) {
+      if (known.isStillLeader()) {
         return Optional.of(known);
       }
       known.end(known.notLeader());
@@ -84,8 +84,9 @@ public final class SharePartitions implements AutoCloseable {
 
   /**
    * Returns the share partition, creating it if necessary. Its state may not be loaded yet.
+   *
    * @throws ApiException if this node is not the leader, or REPLICA_NOT_AVAILABLE if the heap is
-   * used up
+   *     used up
    */
   public SharePartition open(SharePartitionKey key) {
     return find(key).orElseGet(() -> adding.locked(() -> find(key).orElseGet(() -> add(key))));
@@ -135,9 +136,9 @@ public final class SharePartitions implements AutoCloseable {
       if (refusedNanos.size() >= MAX_REFUSED_GROUPS) {
         refusedNanos.clear();
       }
-      refusedNanos.put(shown(group), context.world().clock().nanoTime());
+      refusedNanos.put(printableGroupId(group), context.world().clock().nanoTime());
       if (warnings.isDue("")) {
-        LOG.warn("Group {}: {}", shown(group), NO_HEAP);
+        LOG.warn("Group {}: {}", printableGroupId(group), NO_HEAP);
       }
     }
     return taken;
@@ -145,11 +146,11 @@ public final class SharePartitions implements AutoCloseable {
 
   /** Returns whether a heap reservation for the group was refused within the last 30 seconds. */
   public boolean lacksHeap(String group) {
-    Long nanos = refusedNanos.get(shown(group));
+    Long nanos = refusedNanos.get(printableGroupId(group));
     return nanos != null && context.world().clock().nanoTime() - nanos < REFUSAL_NANOS;
   }
 
-  private static String shown(String group) {
+  private static String printableGroupId(String group) {
     return Printable.line(group, MAX_NAME_CHARACTERS);
   }
 

@@ -50,7 +50,7 @@ final class StateWriter {
      * Applies the share coordinator's limit on deliverable unfinished records, which is empty if
      * there is none. It is called before fetches see the write as confirmed.
      */
-    void limited(OptionalInt records);
+    void setStorableRecords(OptionalInt records);
 
     void confirmed();
 
@@ -84,13 +84,13 @@ final class StateWriter {
     monitor = world.threads().newMonitor();
   }
 
-  long ticket() {
+  long nextTicket() {
     return begun + 1;
   }
 
   /** Requests a write of all changes so far, and returns its ticket without waiting. */
   long flush() {
-    long ticket = ticket();
+    long ticket = nextTicket();
     request(ticket);
     return ticket;
   }
@@ -154,14 +154,14 @@ final class StateWriter {
       List<StateRange> unwritten = List.of();
       while (beginWrite()) {
         StateWrite write = owner.takeChanges(unwritten);
-        if (attempt(() -> owner.limited(store.write(key, write).join()))) {
+        if (attempt(() -> owner.setStorableRecords(store.write(key, write).join()))) {
           busySinceNanos = world.clock().nanoTime();
           monitor.update(() -> confirmed = begun);
           owner.confirmed();
           unwritten = List.of();
         } else {
           unwritten = write.ranges();
-          request(ticket());
+          request(nextTicket());
         }
       }
     } catch (RuntimeException e) {
@@ -174,7 +174,7 @@ final class StateWriter {
     return monitor.locked(() -> {
       running = !closed && wanted > begun;
       if (running) {
-        begun = ticket();
+        begun = nextTicket();
       }
       return running;
     });

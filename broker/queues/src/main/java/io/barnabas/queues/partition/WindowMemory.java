@@ -29,9 +29,9 @@ final class WindowMemory {
 
   /**
    * Sets the share coordinator's limit on unfinished records, or none if empty. The next {@link
-   * #account} applies it.
+   * #updateAccountingAndLimits} applies it.
    */
-  void storable(OptionalInt records) {
+  void setStorableRecords(OptionalInt records) {
     storableRecords = records.isPresent() ? records.getAsInt() : Long.MAX_VALUE;
   }
 
@@ -39,7 +39,7 @@ final class WindowMemory {
    * Charges the window's unfinished records to its group's heap, and updates the window's limits
    * from the heap that is left.
    */
-  void account(DeliveryWindow window) {
+  void updateAccountingAndLimits(DeliveryWindow window) {
     long records = window.unfinishedRecords();
     boolean hasGrown = records > chargedRecords;
     charge(records);
@@ -47,7 +47,7 @@ final class WindowMemory {
     if (hasGrown && affordableRecords == records) {
       memory.refused();
     }
-    window.afford(affordableRecords, storableRecords);
+    window.setHeapLimits(affordableRecords, storableRecords);
   }
 
   void release() {

@@ -75,7 +75,7 @@ final class CoordinatorQueue {
     return Optional.of(inFlight.getLast());
   }
 
-  void ended(Batch batch) {
+  void onRequestCompleted(Batch batch) {
     inFlight.remove(batch);
   }
 

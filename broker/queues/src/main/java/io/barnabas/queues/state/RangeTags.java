@@ -31,6 +31,7 @@ public final class RangeTags {
   /**
    * Builds a range from the fields and tags of one of Kafka's state batches. Unknown tags are
    * ignored.
+   *
    * @throws IllegalArgumentException if the delivery state is unknown
    */
   public static StateRange range(

@@ -32,6 +32,7 @@ record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, Hea
 
   /**
    * Returns the summary of a share partition from the replicated state.
+   *
    * @throws ApiException if this node does not coordinate the key, or the key is invalid
    */
   StateSummary summary(SharePartitionKey key) {
@@ -47,7 +48,7 @@ record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, Hea
    * Returns how many unfinished records a share partition's leader may deliver within the
    * coordinator's heap, or empty if no limit is needed. See {@link StateHeapBudget}.
    */
-  OptionalInt capacity(SharePartitionKey key) {
+  OptionalInt deliveryLimitFor(SharePartitionKey key) {
     return StateHeapBudget.of(key, heap, () -> runtime.loadedStates().values());
   }
 

@@ -35,10 +35,12 @@ record SharePartitionState(
    */
   SharePartitionState updated(int writerEpoch, long writtenStart, List<StateRange> written) {
     long start = Math.max(startOffset, writtenStart);
-    StoredRanges merged = ranges.from(start);
+    StoredRanges merged = ranges.withoutOffsetsBelow(start);
     for (StateRange range : written) {
       if (range.lastOffset() >= start) {
-        merged = merged.merge(range.over(Math.max(start, range.firstOffset()), range.lastOffset()));
+        merged =
+            merged.merge(
+                range.withOffsets(Math.max(start, range.firstOffset()), range.lastOffset()));
       }
     }
     return new SharePartitionState(

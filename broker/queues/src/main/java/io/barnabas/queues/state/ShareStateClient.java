@@ -153,7 +153,8 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
       call.routeTo(broker);
       queue(broker.getAsInt()).add(call);
     } else {
-      pause(call, "Its partition of " + ShareStateTopic.NAME + " is missing or has no leader.");
+      scheduleRetry(
+          call, "Its partition of " + ShareStateTopic.NAME + " is missing or has no leader.");
     }
   }
 
@@ -162,7 +163,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   }
 
   /** Schedules a failed call for a retry, after a delay that grows with the call's age. */
-  private void pause(StateCall call, String problem) {
+  private void scheduleRetry(StateCall call, String problem) {
     long nowNanos = clock.nanoTime();
     call.pause(problem, nowNanos + Math.min((nowNanos - call.beganNanos) / 4, MAX_PAUSE_NANOS));
   }
@@ -185,7 +186,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
                   request,
                   REQUEST_TIMEOUT_MS)
               .thenApply(StateMessages::results)
-              .whenComplete((results, failure) -> ended(batch, results, failure));
+              .whenComplete((results, failure) -> onRequestCompleted(batch, results, failure));
       // After an immediate outcome this loop continues, so that the stack does not grow.
       if (!ended.isDone()) {
         var _ = ended.whenComplete((_, _) -> send(broker));
@@ -193,24 +194,25 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
     }
   }
 
-  private void ended(Batch batch, @Nullable List<Result> results, @Nullable Throwable failure) {
+  private void onRequestCompleted(
+      Batch batch, @Nullable List<Result> results, @Nullable Throwable failure) {
     List<Runnable> completions = new ArrayList<>();
     lock.lock();
     try {
-      queue(batch.broker()).ended(batch);
+      queue(batch.broker()).onRequestCompleted(batch);
       for (int i = 0; i < batch.calls().size(); i++) {
         StateCall call = batch.calls().get(i);
         if (!call.isRoutedTo(OptionalInt.of(batch.broker()))) {
           continue;
         }
         if (results == null || results.size() != batch.calls().size()) {
-          pause(
+          scheduleRetry(
               call,
               failure == null
                   ? "Its response is incomplete."
                   : FutureFailures.cause(failure).toString());
         } else if (isTemporary(call, results.get(i).error().error())) {
-          pause(call, results.get(i).error().messageWithFallback());
+          scheduleRetry(call, results.get(i).error().messageWithFallback());
         } else {
           Result result = results.get(i);
           forget(call);

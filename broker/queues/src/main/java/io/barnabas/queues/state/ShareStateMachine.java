@@ -101,21 +101,21 @@ public final class ShareStateMachine
   @Override
   public CoordinatorDecision<ShareStates, Timer> onLoaded(
       ShareStates states, ClusterImage image, long nowMs) {
-    return forget(states, topicId -> image.topicById(topicId).isEmpty());
+    return dropDeletedTopics(states, topicId -> image.topicById(topicId).isEmpty());
   }
 
   @Override
   public CoordinatorDecision<ShareStates, Timer> onTopicsDeleted(
       ShareStates states, Set<NamedTopic> topics, long nowMs) {
     Set<Uuid> ids = topics.stream().map(NamedTopic::id).collect(Collectors.toSet());
-    return forget(states, ids::contains);
+    return dropDeletedTopics(states, ids::contains);
   }
 
   /**
    * Drops the share partitions of deleted topics from memory. No tombstones are needed, because
    * each load drops them again until a checkpoint omits them.
    */
-  private CoordinatorDecision<ShareStates, Timer> forget(
+  private CoordinatorDecision<ShareStates, Timer> dropDeletedTopics(
       ShareStates states, Predicate<Uuid> isDeleted) {
     ShareStates rest = states;
     for (SharePartitionKey key : states.partitions().keySet()) {
@@ -173,13 +173,17 @@ public final class ShareStateMachine
     return switch (command) {
       case Initialize initialize -> initialize(states, initialize, nowMs);
       case Read read ->
-          confirm(states, key, ledIn(states, key, read.leaderEpoch()), read.leaderEpoch());
+          leadershipConfirmingUpdate(
+              states,
+              key,
+              stateForLeaderEpoch(states, key, read.leaderEpoch()),
+              read.leaderEpoch());
       case Write write -> write(states, key, write.write(), nowMs);
       case Delete delete ->
           states
               .find(key)
               .filter(state -> state.stateEpoch() > delete.stateEpoch())
-              .map(newer -> confirm(states, key, newer, newer.leaderEpoch()))
+              .map(newer -> leadershipConfirmingUpdate(states, key, newer, newer.leaderEpoch()))
               .orElseGet(() -> new Change(states.without(key), ShareStateRecords.tombstone(key)));
     };
   }
@@ -192,7 +196,7 @@ public final class ShareStateMachine
       throw Errors.FENCED_STATE_EPOCH.exception();
     }
     if (old.stateEpoch() == command.stateEpoch()) {
-      return confirm(states, command.key(), old, old.leaderEpoch());
+      return leadershipConfirmingUpdate(states, command.key(), old, old.leaderEpoch());
     }
     return snapshot(
         states, command.key(), old.reset(command.stateEpoch(), command.startOffset()), nowMs);
@@ -208,7 +212,7 @@ public final class ShareStateMachine
               && range.deliveryCount() >= 0,
           "A state batch has invalid offsets or a negative delivery count.");
     }
-    SharePartitionState old = ledIn(states, key, write.leaderEpoch());
+    SharePartitionState old = stateForLeaderEpoch(states, key, write.leaderEpoch());
     if (old.stateEpoch() != write.stateEpoch()) {
       throw Errors.FENCED_STATE_EPOCH.exception();
     }
@@ -226,7 +230,7 @@ public final class ShareStateMachine
    * Returns a share partition's state for a leader with the given epoch. Throws if the partition is
    * not initialized or a newer leader has fenced that epoch.
    */
-  private static SharePartitionState ledIn(
+  private static SharePartitionState stateForLeaderEpoch(
       ShareStates states, SharePartitionKey key, int leaderEpoch) {
     require(leaderEpoch >= 0, "The leader epoch is negative.");
     SharePartitionState state =
@@ -241,7 +245,7 @@ public final class ShareStateMachine
    * Builds an update record that changes at most the leader epoch. Its replication proves that this
    * node is still the coordinator.
    */
-  private static Change confirm(
+  private static Change leadershipConfirmingUpdate(
       ShareStates states, SharePartitionKey key, SharePartitionState old, int leaderEpoch) {
     SharePartitionState state = old.updated(leaderEpoch, old.startOffset(), List.of());
     return new Change(states.with(key, state), ShareStateRecords.update(key, state, List.of()));

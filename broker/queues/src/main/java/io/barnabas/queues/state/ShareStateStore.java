@@ -14,6 +14,7 @@ public interface ShareStateStore {
   /**
    * Creates or resets a share partition's state. Repeating the call changes nothing, and it fails
    * with FENCED_STATE_EPOCH if the stored epoch is higher.
+   *
    * @param startOffset the first offset to deliver, or -1 to let the leader choose
    */
   CompletableFuture<Void> initialize(SharePartitionKey key, int stateEpoch, long startOffset);
@@ -28,6 +29,7 @@ public interface ShareStateStore {
    * Merges a leader's changes into a share partition's state. FENCED_LEADER_EPOCH and
    * FENCED_STATE_EPOCH (the state was reset or deleted) are final; after other errors the write may
    * be retried.
+   *
    * @return how many unfinished records the leader may deliver, or empty if there is no limit
    */
   CompletableFuture<OptionalInt> write(SharePartitionKey key, StateWrite write);

@@ -94,7 +94,7 @@ public final class ShareStates {
     return new ShareStates(partitions, rangesByGroup, bytes, 0, cursor);
   }
 
-  int ranges(SharePartitionKey key) {
+  int rangeCount(SharePartitionKey key) {
     return find(key).map(state -> state.ranges().size()).orElse(0);
   }
 
@@ -103,7 +103,7 @@ public final class ShareStates {
   }
 
   private TreePMap<String, Long> rangesWith(SharePartitionKey key, int ranges) {
-    int more = ranges - ranges(key);
+    int more = ranges - rangeCount(key);
     if (more == 0) {
       return rangesByGroup;
     }

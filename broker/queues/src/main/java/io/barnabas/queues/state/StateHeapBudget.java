@@ -15,7 +15,7 @@ public final class StateHeapBudget {
    * The number of records that a share partition may deliver even if its group has used up its part
    * of the coordinator's heap.
    */
-  static final int LEAST_RECORDS = 8;
+  static final int MIN_RECORDS = 8;
 
   /**
    * The worst-case heap use of one unfinished record: its own range and the finished range after
@@ -35,6 +35,7 @@ public final class StateHeapBudget {
    * Returns how many of its oldest unfinished records a share partition may deliver, or empty if it
    * needs no limit. A group gets half of the heap that the others leave, and is limited well before
    * new share partitions are refused.
+   *
    * @param states the states of all partitions that this node coordinates
    */
   public static OptionalInt of(
@@ -49,13 +50,13 @@ public final class StateHeapBudget {
     for (ShareStates each : states.get()) {
       usedBytes += each.bytes();
       ofGroup += each.rangesOfGroup(key.group());
-      ofPartition += each.ranges(key);
+      ofPartition += each.rangeCount(key);
     }
     long free = freeRecords(limitBytes, usedBytes, ofGroup * ShareStates.RANGE_BYTES);
     if (free == 0) {
       heap.recordRefusal();
     }
-    long records = usedBytes >= limitBytes ? 1 : Math.max(LEAST_RECORDS, ofPartition / 2 + free);
+    long records = usedBytes >= limitBytes ? 1 : Math.max(MIN_RECORDS, ofPartition / 2 + free);
     return records >= ENOUGH_RECORDS ? OptionalInt.empty() : OptionalInt.of((int) records);
   }
 

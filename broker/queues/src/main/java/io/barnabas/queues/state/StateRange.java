@@ -20,7 +20,7 @@ public record StateRange(
   }
 
   /** Returns a range with the same delivery state for the given first and last offsets. */
-  public StateRange over(long first, long last) {
+  public StateRange withOffsets(long first, long last) {
     return new StateRange(first, last, state, deliveryCount, notBeforeMs, cause);
   }
 }

@@ -4,9 +4,10 @@ import java.util.OptionalLong;
 
 /**
  * A share partition's epochs and progress, without its ranges.
+ *
  * @param startOffset the share partition's start offset, or -1 if it has not been chosen yet
  * @param deliveryCompleteCount the number of finished records from the start offset on, or -1 if
- * there is no start offset
+ *     there is no start offset
  */
 public record StateSummary(
     int stateEpoch, int leaderEpoch, long startOffset, int deliveryCompleteCount) {

@@ -45,12 +45,12 @@ record StoredRanges(TreePMap<Long, StateRange> byFirstOffset, long finishedCount
   }
 
   /** Returns the ranges without the offsets below the given start offset. */
-  StoredRanges from(long startOffset) {
+  StoredRanges withoutOffsetsBelow(long startOffset) {
     StoredRanges rest = this;
     for (StateRange range : overlapping(0, startOffset - 1)) {
       rest = rest.minus(range);
       if (range.lastOffset() >= startOffset) {
-        rest = rest.plus(range.over(startOffset, range.lastOffset()));
+        rest = rest.plus(range.withOffsets(startOffset, range.lastOffset()));
       }
     }
     return rest;
@@ -73,7 +73,7 @@ record StoredRanges(TreePMap<Long, StateRange> byFirstOffset, long finishedCount
       append(pieces, written, next, old.firstOffset() - 1);
       append(
           pieces,
-          further(old, written),
+          moreAdvanced(old, written),
           Math.max(first, old.firstOffset()),
           Math.min(last, old.lastOffset()));
       append(pieces, old, last + 1, old.lastOffset());
@@ -94,20 +94,20 @@ record StoredRanges(TreePMap<Long, StateRange> byFirstOffset, long finishedCount
     if (first > last) {
       return;
     }
-    if (!pieces.isEmpty() && coalesce(pieces.getLast(), state)) {
+    if (!pieces.isEmpty() && canCoalesce(pieces.getLast(), state)) {
       StateRange before = pieces.removeLast();
-      pieces.add(further(before, state).over(before.firstOffset(), last));
+      pieces.add(moreAdvanced(before, state).withOffsets(before.firstOffset(), last));
     } else {
-      pieces.add(state.over(first, last));
+      pieces.add(state.withOffsets(first, last));
     }
   }
 
-  private boolean coalesce(StateRange one, StateRange other) {
+  private boolean canCoalesce(StateRange one, StateRange other) {
     return (size() >= MAX_EXACT && one.state().finished() && other.state().finished())
         || PROGRESS.compare(one, other) == 0;
   }
 
-  private static StateRange further(StateRange one, StateRange other) {
+  private static StateRange moreAdvanced(StateRange one, StateRange other) {
     return PROGRESS.compare(one, other) >= 0 ? one : other;
   }
 

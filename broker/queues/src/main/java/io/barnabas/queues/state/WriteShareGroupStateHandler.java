@@ -40,7 +40,7 @@ final class WriteShareGroupStateHandler extends Handler<WriteShareGroupStateRequ
         try {
           var command = new ShareStateCommand.Write(key, parse(asked));
           coordinator
-              .capacity(key)
+              .deliveryLimitFor(key)
               .ifPresent(limit -> TaggedField.DELIVERY_LIMIT.putInt(partition, limit));
           results.add(coordinator.submit(command, result -> fill(partition, result)));
         } catch (IllegalArgumentException e) {

@@ -8,9 +8,10 @@ import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 public final class Acquisition {
   /**
    * A fetch's limits on the records that it acquires.
+   *
    * @param wholeBatches whether maxRecords is rounded up to the end of a batch
    * @param batchSize with whole batches, the number of records after which the response starts a
-   * new range
+   *     new range
    * @param isFirst whether the response has no records of other partitions yet
    */
   public record Limits(int maxRecords, boolean wholeBatches, int batchSize, boolean isFirst) {
@@ -22,7 +23,7 @@ public final class Acquisition {
      * Returns the limits that remain for the next partition once the response has the given number
      * of records.
      */
-    public Limits after(int records) {
+    public Limits remainingAfter(int records) {
       return new Limits(maxRecords - records, wholeBatches, batchSize, records == 0);
     }
   }
@@ -68,7 +69,7 @@ public final class Acquisition {
   }
 
   /** Returns whether the response already has a record, from this partition or another. */
-  boolean hasCompany() {
+  boolean responseHasRecords() {
     return records > 0 || !limits.isFirst();
   }
 

@@ -51,6 +51,7 @@ public final class DeliveryWindow {
   /**
    * The numbers of records in each state of a delivery window. The redelivered, dead letter and
    * discarded counts are totals since the window was created.
+   *
    * @param returned the available records below the end offset
    */
   public record Counts(
@@ -112,11 +113,12 @@ public final class DeliveryWindow {
 
   /**
    * Sets the limits that the heaps of the leader and of the share coordinator impose on the window.
+   *
    * @param records the maximum number of unfinished records
    * @param storableRecords how many of the oldest unfinished records may be delivered or
-   * redelivered. Delivering splits their ranges, which the share coordinator must store
+   *     redelivered. Delivering splits their ranges, which the share coordinator must store
    */
-  public void afford(long records, long storableRecords) {
+  public void setHeapLimits(long records, long storableRecords) {
     affordableRecords = Math.min(Math.min(records, storableRecords), MAX_UNFINISHED);
     lastStorableOffset = unfinished.endOfFirst(storableRecords);
   }
@@ -143,16 +145,18 @@ public final class DeliveryWindow {
   public long nextOffset(long from, ShareGroupConfig config) {
     return freeLocks(config) <= 0
         ? Long.MAX_VALUE
-        : candidate(from, config).map(RecordRange::first).orElse(Long.MAX_VALUE);
+        : nextAcquirableRange(from, config).map(RecordRange::first).orElse(Long.MAX_VALUE);
   }
 
   /** How many records fetches may acquire now, if the log ends at this offset. */
-  public long acquirable(long logEnd, ShareGroupConfig config) {
+  public long acquirableRecords(long logEnd, ShareGroupConfig config) {
     if (nextOffset(0, config) >= logEnd) {
       return 0;
     }
     long fresh =
-        delayedUntilMs == NEVER ? Math.clamp(logEnd - endOffset, 0L, freshCapacity(config)) : 0;
+        delayedUntilMs == NEVER
+            ? Math.clamp(logEnd - endOffset, 0L, capacityForNewRecords(config))
+            : 0;
     return unfinished.records(Status.AVAILABLE) + fresh;
   }
 
@@ -166,10 +170,11 @@ public final class DeliveryWindow {
     boolean hasTime = batch.maxTimestampMs() >= 0;
     long ageMs = now.wallMs() - batch.maxTimestampMs();
     while (into.capacity() > 0 && nextOffset(batch.firstOffset(), config) <= batch.lastOffset()) {
-      RecordRange found = candidate(batch.firstOffset(), config).orElseThrow();
-      RecordRange range = found.at(found.first(), Math.min(found.last(), batch.lastOffset()));
+      RecordRange found = nextAcquirableRange(batch.firstOffset(), config).orElseThrow();
+      RecordRange range =
+          found.withOffsets(found.first(), Math.min(found.last(), batch.lastOffset()));
       if (hasTime && config.ttlMs() > 0 && ageMs >= config.ttlMs()) {
-        giveUp(range, DeadLetterCause.EXPIRED, config);
+        deadLetterOrDiscard(range, DeadLetterCause.EXPIRED, config);
       } else if (hasTime
           && config.deliveryDelayMs() > 0
           && ageMs < config.deliveryDelayMs()
@@ -188,14 +193,14 @@ public final class DeliveryWindow {
     long size = Math.min(range.size(), Math.min(into.capacity(), freeLocks(config)));
     if (Redelivery.isSuspect(range, config)) {
       into.end();
-      if (into.hasCompany()) {
+      if (into.responseHasRecords()) {
         return;
       }
-      size = Math.min(size, Redelivery.together(range, config));
+      size = Math.min(size, Redelivery.suspectDeliverySize(range, config));
     }
     RecordRange locked =
         range
-            .at(range.first(), range.first() + size - 1)
+            .withOffsets(range.first(), range.first() + size - 1)
             .acquired(into.member(), range.deliveryCount() + 1, lockEndMs(now));
     put(locked);
     into.add(locked);
@@ -213,7 +218,8 @@ public final class DeliveryWindow {
     Optional<RecordRange> next = unfinished.availableFrom(first);
     while (next.isPresent() && next.get().first() <= last) {
       RecordRange range = next.get();
-      finish(range.at(range.first(), Math.min(last, range.last())), DeliveryState.ARCHIVED);
+      finish(
+          range.withOffsets(range.first(), Math.min(last, range.last())), DeliveryState.ARCHIVED);
       next = unfinished.availableFrom(first);
     }
     if (first <= endOffset && endOffset <= last) {
@@ -234,7 +240,7 @@ public final class DeliveryWindow {
         switch (each.type()) {
           case ACCEPT -> finish(range, DeliveryState.ACKNOWLEDGED);
           case GAP -> finish(range, DeliveryState.ARCHIVED);
-          case REJECT -> giveUp(range, DeadLetterCause.REJECTED, now.config());
+          case REJECT -> deadLetterOrDiscard(range, DeadLetterCause.REJECTED, now.config());
           case RELEASE -> release(range, Redelivery.backoffMs(range.deliveryCount(), now), now);
           case RENEW -> put(range.acquired(member, range.deliveryCount(), lockEndMs(now)));
         }
@@ -270,7 +276,7 @@ public final class DeliveryWindow {
    * Ends the locks, back-offs and delays that are due, and returns how many records lost their
    * lock.
    */
-  public long advance(StepInputs now) {
+  public long expireLocksAndBackoffs(StepInputs now) {
     if (delayedUntilMs <= now.monotonicMs()) {
       delayedUntilMs = NEVER;
     }
@@ -296,18 +302,19 @@ public final class DeliveryWindow {
   }
 
   /** The first ranges that wait for their dead letters. */
-  public List<StateRange> archiving(int maxRanges) {
+  public List<StateRange> rangesAwaitingDeadLetters(int maxRanges) {
     return unfinished
         .archiving()
         .limit(maxRanges)
-        .map(range -> range.stored(DeliveryState.ARCHIVING, 0))
+        .map(range -> range.toStateRange(DeliveryState.ARCHIVING, 0))
         .toList();
   }
 
   /**
    * Marks ranges that waited for their dead letters as archived, up to the given offset.
+   *
    * @param written false if the records were discarded because the group no longer has a dead
-   * letter topic
+   *     letter topic
    */
   public void archive(List<StateRange> ranges, long lastOffset, boolean written) {
     for (StateRange each : ranges) {
@@ -357,7 +364,7 @@ public final class DeliveryWindow {
    * records.
    */
   public boolean isFull(ShareGroupConfig config) {
-    return freeLocks(config) <= 0 || freshCapacity(config) == 0;
+    return freeLocks(config) <= 0 || capacityForNewRecords(config) == 0;
   }
 
   /** The batch at the end offset, if the delivery delay has stopped a fetch there. */
@@ -397,14 +404,15 @@ public final class DeliveryWindow {
    * Returns the next range that may be acquired at or after an offset. Previously delivered records
    * come before new ones.
    */
-  private Optional<RecordRange> candidate(long from, ShareGroupConfig config) {
+  private Optional<RecordRange> nextAcquirableRange(long from, ShareGroupConfig config) {
     Optional<RecordRange> returned = unfinished.availableFrom(from);
     if (returned.isPresent() || from > endOffset || delayedUntilMs != NEVER) {
       return returned
           .filter(range -> range.first() <= lastStorableOffset)
-          .map(range -> range.at(range.first(), Math.min(range.last(), lastStorableOffset)));
+          .map(range ->
+              range.withOffsets(range.first(), Math.min(range.last(), lastStorableOffset)));
     }
-    long free = freshCapacity(config);
+    long free = capacityForNewRecords(config);
     return free == 0
         ? Optional.empty()
         : Optional.of(RecordRange.available(endOffset, endOffset + free - 1, 0));
@@ -414,7 +422,7 @@ public final class DeliveryWindow {
     return config.maxRecordLocks() - unfinished.records(Status.ACQUIRED);
   }
 
-  private long freshCapacity(ShareGroupConfig config) {
+  private long capacityForNewRecords(ShareGroupConfig config) {
     long maxUnfinished =
         Math.min((long) UNFINISHED_PER_LOCK * config.maxRecordLocks(), affordableRecords);
     return Math.max(
@@ -427,21 +435,22 @@ public final class DeliveryWindow {
 
   private void release(RecordRange range, long backoffMs, StepInputs now) {
     if (range.deliveryCount() >= now.config().deliveryCountLimit()) {
-      giveUp(range, DeadLetterCause.DELIVERY_LIMIT, now.config());
+      deadLetterOrDiscard(range, DeadLetterCause.DELIVERY_LIMIT, now.config());
     } else if (backoffMs > 0) {
       put(range.backingOff(now.monotonicMs() + backoffMs));
-      changes.add(range.stored(DeliveryState.AVAILABLE, now.wallMs() + backoffMs));
+      changes.add(range.toStateRange(DeliveryState.AVAILABLE, now.wallMs() + backoffMs));
     } else {
       put(RecordRange.available(range.first(), range.last(), range.deliveryCount()));
-      changes.add(range.stored(DeliveryState.AVAILABLE, 0));
+      changes.add(range.toStateRange(DeliveryState.AVAILABLE, 0));
     }
   }
 
-  private void giveUp(RecordRange range, DeadLetterCause cause, ShareGroupConfig config) {
+  private void deadLetterOrDiscard(
+      RecordRange range, DeadLetterCause cause, ShareGroupConfig config) {
     if (config.deadLetterTopic().isPresent()) {
       RecordRange archiving = range.archiving(cause);
       put(archiving);
-      changes.add(archiving.stored(DeliveryState.ARCHIVING, 0));
+      changes.add(archiving.toStateRange(DeliveryState.ARCHIVING, 0));
     } else {
       discarded += range.size();
       finish(range, DeliveryState.ARCHIVED);
@@ -455,7 +464,7 @@ public final class DeliveryWindow {
 
   private void finish(RecordRange range, DeliveryState state) {
     unfinished.remove(range.first(), range.last());
-    changes.add(range.stored(state, 0));
+    changes.add(range.toStateRange(state, 0));
     endOffset = Math.max(endOffset, range.last() + 1);
   }
 }

@@ -34,7 +34,7 @@ record RecordRange(
     return last - first + 1;
   }
 
-  RecordRange at(long newFirst, long newLast) {
+  RecordRange withOffsets(long newFirst, long newLast) {
     return new RecordRange(newFirst, newLast, status, deliveryCount, holder, dueMs, cause);
   }
 
@@ -52,7 +52,7 @@ record RecordRange(
     return new RecordRange(first, last, Status.ARCHIVING, deliveryCount, "", 0, why);
   }
 
-  StateRange stored(DeliveryState state, long notBeforeMs) {
+  StateRange toStateRange(DeliveryState state, long notBeforeMs) {
     return new StateRange(
         first,
         last,

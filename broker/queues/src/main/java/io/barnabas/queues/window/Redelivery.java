@@ -42,7 +42,7 @@ final class Redelivery {
    * Returns how many records of an often-redelivered range are delivered together: half of them,
    * and only one on the last attempt.
    */
-  static long together(RecordRange suspect, ShareGroupConfig config) {
+  static long suspectDeliverySize(RecordRange suspect, ShareGroupConfig config) {
     return suspect.deliveryCount() + 1 >= config.deliveryCountLimit()
         ? 1
         : Math.ceilDiv(suspect.size(), 2);

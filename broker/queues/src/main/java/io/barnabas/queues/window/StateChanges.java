@@ -19,10 +19,12 @@ final class StateChanges {
     Map.Entry<Long, StateRange> before = ranges.lowerEntry(range.firstOffset());
     long first =
         before != null
-                && before.getValue().equals(range.over(before.getKey(), range.firstOffset() - 1))
+                && before
+                    .getValue()
+                    .equals(range.withOffsets(before.getKey(), range.firstOffset() - 1))
             ? before.getKey()
             : range.firstOffset();
-    ranges.put(first, range.over(first, range.lastOffset()));
+    ranges.put(first, range.withOffsets(first, range.lastOffset()));
   }
 
   /** Re-adds the changes of a failed write, except where a newer change has replaced them. */
@@ -51,8 +53,8 @@ final class StateChanges {
     Map.Entry<Long, StateRange> entry = ranges.lowerEntry(offset);
     if (entry != null && entry.getValue().lastOffset() >= offset) {
       StateRange range = entry.getValue();
-      ranges.put(range.firstOffset(), range.over(range.firstOffset(), offset - 1));
-      ranges.put(offset, range.over(offset, range.lastOffset()));
+      ranges.put(range.firstOffset(), range.withOffsets(range.firstOffset(), offset - 1));
+      ranges.put(offset, range.withOffsets(offset, range.lastOffset()));
     }
   }
 }

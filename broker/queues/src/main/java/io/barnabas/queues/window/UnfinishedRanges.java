@@ -29,9 +29,10 @@ final class UnfinishedRanges {
   void put(RecordRange range) {
     remove(range.first(), range.last());
     Map.Entry<Long, RecordRange> before = all.lowerEntry(range.first());
-    if (before != null && before.getValue().equals(range.at(before.getKey(), range.first() - 1))) {
+    if (before != null
+        && before.getValue().equals(range.withOffsets(before.getKey(), range.first() - 1))) {
       unlink(before.getValue());
-      link(range.at(before.getKey(), range.last()));
+      link(range.withOffsets(before.getKey(), range.last()));
     } else {
       link(range);
     }
@@ -41,10 +42,10 @@ final class UnfinishedRanges {
     for (RecordRange range : overlapping(first, last)) {
       unlink(range);
       if (range.first() < first) {
-        link(range.at(range.first(), first - 1));
+        link(range.withOffsets(range.first(), first - 1));
       }
       if (range.last() > last) {
-        link(range.at(last + 1, range.last()));
+        link(range.withOffsets(last + 1, range.last()));
       }
     }
   }
@@ -53,7 +54,7 @@ final class UnfinishedRanges {
   List<RecordRange> between(long first, long last) {
     List<RecordRange> found = overlapping(first, last);
     found.replaceAll(
-        range -> range.at(Math.max(first, range.first()), Math.min(last, range.last())));
+        range -> range.withOffsets(Math.max(first, range.first()), Math.min(last, range.last())));
     return found;
   }
 
@@ -61,7 +62,7 @@ final class UnfinishedRanges {
   Optional<RecordRange> availableFrom(long offset) {
     Map.Entry<Long, RecordRange> floor = available.floorEntry(offset);
     if (floor != null && floor.getValue().last() >= offset) {
-      return Optional.of(floor.getValue().at(offset, floor.getValue().last()));
+      return Optional.of(floor.getValue().withOffsets(offset, floor.getValue().last()));
     }
     return Optional.ofNullable(available.higherEntry(offset)).map(Map.Entry::getValue);
   }

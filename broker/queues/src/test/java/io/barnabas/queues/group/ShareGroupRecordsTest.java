@@ -85,10 +85,10 @@ class ShareGroupRecordsTest {
     ShareGroupRecords format = ShareGroupRecords.FORMAT;
     assertThat(records)
         .containsExactly(
-            format.epoch(group),
-            format.targetEpoch(group),
-            format.member("g", member),
-            format.target("g", "m", group.targetOf("m")),
+            format.groupEpochRecord(group),
+            format.assignmentEpochRecord(group),
+            format.memberMetadataRecord("g", member),
+            format.targetAssignmentRecord("g", "m", group.targetOf("m")),
             format.current("g", member));
     assertThat(replay(records.reversed())).isEqualTo(group);
   }
@@ -119,10 +119,10 @@ class ShareGroupRecordsTest {
             .setInitializedTopics(jobs(0, 1));
     ShareGroup group =
         replay(List.of(record(new ShareGroupStatePartitionMetadataKey().setGroupId("g"), value)));
-    assertThat(group.task().changes().keySet()).containsExactly(new PartitionId(JOBS, 2));
+    assertThat(group.pendingTask().changes().keySet()).containsExactly(new PartitionId(JOBS, 2));
     assertThat(asKafkaReads(group)).isEqualTo(value);
     ShareTopic topic = group.topics().values().iterator().next();
-    assertThat(asKafkaReads(group.withTopic(topic.deleting(3))).deletingTopics())
+    assertThat(asKafkaReads(group.withTopic(topic.withAllPendingDeletion(3))).deletingTopics())
         .containsExactly(new TopicInfo().setTopicId(JOBS).setTopicName("jobs"));
   }
 }

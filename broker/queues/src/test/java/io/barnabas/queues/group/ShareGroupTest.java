@@ -370,8 +370,11 @@ class ShareGroupTest {
       List<ShareGroup> groups = ShareReads.all(driver.state());
       assertThat(due())
           .containsExactlyElementsOf(
-              groups.stream().map(ShareGroup::task).filter(it -> !it.changes().isEmpty()).toList());
-      if (!groups.isEmpty() && !group().isVacant() && !group().needsTargets()) {
+              groups.stream()
+                  .map(ShareGroup::pendingTask)
+                  .filter(it -> !it.changes().isEmpty())
+                  .toList());
+      if (!groups.isEmpty() && !group().hasNoMembers() && !group().needsTargets()) {
         assertThat(
                 group().core().targets().values().stream()
                     .flatMap(Set::stream)
@@ -379,7 +382,8 @@ class ShareGroupTest {
                     .distinct()
                     .sorted()
                     .toList())
-            .isEqualTo(group().initialized().stream().map(TopicIdPartition::partition).toList());
+            .isEqualTo(
+                group().initializedPartitions().stream().map(TopicIdPartition::partition).toList());
       }
     }
   }

@@ -16,18 +16,18 @@ class AcquisitionLimitsTest {
 
   @Test
   void newMembersShareTheLocksAndTheRecords() {
-    assertThat(limits.of("m0", 2_000, 8_000, 1)).isEqualTo(20);
-    assertThat(limits.of("m0", 2_000, 50, 10)).isEqualTo(5);
-    assertThat(limits.of("stranger", 2_000, 50, 10)).isZero();
+    assertThat(limits.maxRecordsFor("m0", 2_000, 8_000, 1)).isEqualTo(20);
+    assertThat(limits.maxRecordsFor("m0", 2_000, 50, 10)).isEqualTo(5);
+    assertThat(limits.maxRecordsFor("stranger", 2_000, 50, 10)).isZero();
   }
 
   @Test
   void aMemberGetsMoreOnlyWhileItIsFast() {
     limits.acquired("m0", 0);
     limits.acknowledged("m0", 20, 10);
-    assertThat(limits.of("m0", 2_000, 8_000, 100)).isEqualTo(500);
+    assertThat(limits.maxRecordsFor("m0", 2_000, 8_000, 100)).isEqualTo(500);
     limits.acquired("m0", 10);
     limits.acknowledged("m0", 500, 20_000);
-    assertThat(limits.of("m0", 2_000, 8_000, 100)).isEqualTo(20);
+    assertThat(limits.maxRecordsFor("m0", 2_000, 8_000, 100)).isEqualTo(20);
   }
 }

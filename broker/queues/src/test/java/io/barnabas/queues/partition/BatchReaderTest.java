@@ -30,7 +30,7 @@ class BatchReaderTest implements BatchReader.Taker {
   }
 
   @Override
-  public boolean take(long from, LogBatch batch) {
+  public boolean acquireFrom(long from, LogBatch batch) {
     return offered.add(batch);
   }
 

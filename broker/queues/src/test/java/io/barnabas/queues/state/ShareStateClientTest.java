@@ -70,7 +70,8 @@ class ShareStateClientTest {
   void writesThatShareARequestKeepTheirBackoffsAndCauses() {
     run((_, store) -> {
       store.initialize(KEY, 1, 0).join();
-      var ranges = IntStream.range(0, 300).mapToObj(i -> RANGES.get(i % 2).over(i, i)).toList();
+      var ranges =
+          IntStream.range(0, 300).mapToObj(i -> RANGES.get(i % 2).withOffsets(i, i)).toList();
       var writes =
           ranges.stream()
               .map(each -> store.write(KEY, new StateWrite(1, 0, 0, 0, List.of(each))))
@@ -93,7 +94,7 @@ class ShareStateClientTest {
               .mapToObj(i ->
                   store.write(
                       keys.get(i % 3),
-                      new StateWrite(i % 2, 0, 0, 0, List.of(RANGES.getLast().over(i, i)))))
+                      new StateWrite(i % 2, 0, 0, 0, List.of(RANGES.getLast().withOffsets(i, i)))))
               .toList();
       for (int i = 0; i < writes.size(); i++) {
         assertThat(error(writes.get(i)))

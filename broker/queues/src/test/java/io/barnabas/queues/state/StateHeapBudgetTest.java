@@ -36,7 +36,7 @@ class StateHeapBudgetTest {
     assertThat(capacity(key("b", 0), states)).hasValue(623);
     assertThat(heap.refusals()).isZero();
     assertThat(capacity(key("a", 0), states)).as("the records that it has").hasValue(750);
-    assertThat(capacity(key("a", 2), states)).hasValue(StateHeapBudget.LEAST_RECORDS);
+    assertThat(capacity(key("a", 2), states)).hasValue(StateHeapBudget.MIN_RECORDS);
     assertThat(heap.refusals()).isEqualTo(2);
     assertThat(capacity(key("a", 2), states[0].without(key("a", 0)), states[1])).hasValue(749);
   }

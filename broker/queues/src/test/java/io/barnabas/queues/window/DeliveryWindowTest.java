@@ -47,8 +47,8 @@ class DeliveryWindowTest {
     StateRange suspect = new StateRange(0, 0, DeliveryState.AVAILABLE, 4, 0, DeadLetterCause.NONE);
     window = new DeliveryWindow(new StoredState(1, 0, List.of(suspect)), now());
     Acquisition.Limits limits = new Acquisition.Limits(10, false, 10);
-    assertThat(acquire("a", limits.after(1)).records()).isZero();
-    Acquisition first = acquire("a", limits.after(0));
+    assertThat(acquire("a", limits.remainingAfter(1)).records()).isZero();
+    Acquisition first = acquire("a", limits.remainingAfter(0));
     assertThat(describe(first)).containsExactly("0-0x5");
     assertThat(first.isEnded()).isTrue();
   }
@@ -113,11 +113,11 @@ class DeliveryWindowTest {
       window.releaseAll("a", now());
     }
     assertThat(attempts).containsExactly("0-7x1", "0-7x2", "0-7x3", "0-3x4", "0-0x5");
-    assertThat(window.archiving(10))
+    assertThat(window.rangesAwaitingDeadLetters(10))
         .containsExactly(
             new StateRange(0, 0, DeliveryState.ARCHIVING, 5, 0, DeadLetterCause.DELIVERY_LIMIT));
     assertThat(window.startOffset()).isZero();
-    window.archive(window.archiving(10), 0, true);
+    window.archive(window.rangesAwaitingDeadLetters(10), 0, true);
     assertThat(window.startOffset()).isEqualTo(1);
   }
 
@@ -155,14 +155,14 @@ class DeliveryWindowTest {
     assertThat(fetch("a", 1)).containsExactly("0-0x1");
     pass(1_000);
     assertThat(fetch("a", 1)).isEmpty();
-    assertThat(window.archiving(10))
+    assertThat(window.rangesAwaitingDeadLetters(10))
         .containsExactly(
             new StateRange(1, 399, DeliveryState.ARCHIVING, 0, 0, DeadLetterCause.EXPIRED));
   }
 
   @Test
   void theHeapBoundsUnfinishedRecords() {
-    window.afford(7, Long.MAX_VALUE);
+    window.setHeapLimits(7, Long.MAX_VALUE);
     assertThat(fetch("a", 50)).containsExactly("0-6x1");
   }
 
@@ -171,13 +171,13 @@ class DeliveryWindowTest {
     fetch("a", 50);
     acknowledge("a", 2, 9, Acknowledgement.Type.ACCEPT);
     window.releaseAll("a", now());
-    window.afford(1_000, 5);
+    window.setHeapLimits(1_000, 5);
     assertThat(fetch("a", 50)).containsExactly("0-1x2", "10-12x2");
-    assertThat(window.acquirable(1_000, now().config())).isZero();
+    assertThat(window.acquirableRecords(1_000, now().config())).isZero();
     assertThat(window.wantedRecords(0, now().config())).isEqualTo(42);
 
     acknowledge("a", 0, 1, Acknowledgement.Type.ACCEPT);
-    window.afford(1_000, 5);
+    window.setHeapLimits(1_000, 5);
     assertThat(fetch("a", 50)).containsExactly("13-14x2");
   }
 
@@ -237,7 +237,7 @@ class DeliveryWindowTest {
             }
           }
         }
-        List<StateRange> dead = window.archiving(2);
+        List<StateRange> dead = window.rangesAwaitingDeadLetters(2);
         dead.forEach(
             range -> offsets(range).forEach(offset -> assertThat(finished.add(offset)).isTrue()));
         window.archive(dead, Long.MAX_VALUE, true);
@@ -245,7 +245,8 @@ class DeliveryWindowTest {
         write
             .ranges()
             .forEach(range ->
-                offsets(range).forEach(offset -> stored.put(offset, range.over(offset, offset))));
+                offsets(range)
+                    .forEach(offset -> stored.put(offset, range.withOffsets(offset, offset))));
         assertThat(write.startOffset() + write.deliveryCompleteCount())
             .as("seed %s", seed)
             .isEqualTo(finished.size());
@@ -291,7 +292,7 @@ class DeliveryWindowTest {
 
   private void pass(long ms) {
     clockMs += ms;
-    window.advance(now());
+    window.expireLocksAndBackoffs(now());
   }
 
   private void acknowledge(String member, long first, long last, Acknowledgement.Type type) {

@@ -23,15 +23,16 @@ record FetchAuthorization(
   interface Check {
     /**
      * Checks that the client may fetch a partition.
+     *
      * @throws TopicAuthorizationException if it may not
      * @throws UnknownTopicIdException if the topic ID is unknown, so that the ACLs cannot be
-     * checked
+     *     checked
      */
     void accept(FetchedPartition.Key partition);
   }
 
   /** Returns a check of partitions against the client's current permissions. */
-  Check now() {
+  Check currentCheck() {
     Access current = access.get();
     if (current.equals(Access.UNLIMITED)) {
       return partition -> {};

@@ -7,6 +7,7 @@ import org.apache.kafka.common.protocol.Errors;
 sealed interface FetchContext {
   /**
    * A full fetch, whose request and response both list all partitions.
+   *
    * @param opensSession whether the client wants a session for its next request
    */
   record Full(List<FetchedPartition> fetched, boolean usesTopicIds, boolean opensSession)
@@ -15,8 +16,9 @@ sealed interface FetchContext {
   /**
    * An incremental fetch in an existing session, whose response lists only the partitions that have
    * changed.
+   *
    * @param nextEpoch the session's epoch after this request; if it differs when the response is
-   * built, the response is stale
+   *     built, the response is stale
    */
   record Incremental(FetchSession session, int nextEpoch) implements FetchContext {}
 

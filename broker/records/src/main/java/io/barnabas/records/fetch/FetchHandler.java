@@ -149,20 +149,21 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     FetchAuthorization acls = new FetchAuthorization(call::access, images, follower);
     FetchReader reader =
         follower
-            ? FetchReader.forFollower(replicas, acls, maxBytes, replicaId, proof(request, call))
+            ? FetchReader.forFollower(
+                replicas, acls, maxBytes, replicaId, claimedBrokerEpoch(request, call))
             : FetchReader.forConsumer(replicas, acls, maxBytes, consumer(request, call));
     Consumer<FetchResult> responder =
         result -> {
-          result.sent(replicas.traffic(), follower);
+          result.recordTraffic(replicas.traffic(), follower);
           if (!follower) {
-            result.noteIn(call.activity());
+            result.recordClientActivity(call.activity());
           }
           respond(
               call,
               context,
               committedOnly,
               result,
-              follower ? member(request, call) : OptionalInt.empty());
+              follower ? verifiedFollowerId(request, call) : OptionalInt.empty());
         };
     FetchSource<FetchResult> source = sources.apply(reader);
     FetchResult result = source.readFirst();
@@ -198,11 +199,11 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     return new FetchReader.Consumer(
         request.isolationLevel() == IsolationLevel.READ_COMMITTED.id(),
         call.version() < FIRST_FROM_FOLLOWERS,
-        readsByRack ? inRack(request.rackId(), call.client().listenerName()) : Set.of());
+        readsByRack ? brokersInRack(request.rackId(), call.client().listenerName()) : Set.of());
   }
 
   /** The unfenced brokers in a rack that have the client's listener. */
-  private Set<Integer> inRack(String rack, String listener) {
+  private Set<Integer> brokersInRack(String rack, String listener) {
     if (rack.isEmpty()) {
       return Set.of();
     }
@@ -221,16 +222,16 @@ public final class FetchHandler extends Handler<FetchRequestData> {
    * Returns the broker epoch with which a follower proves its identity, or NO_BROKER_EPOCH if the
    * request did not arrive at a listener for nodes.
    */
-  private long proof(FetchRequestData request, Call call) {
+  private long claimedBrokerEpoch(FetchRequestData request, Call call) {
     return servesNodes.test(call.client().listenerName())
         ? request.replicaState().replicaEpoch()
         : FollowerFetch.NO_BROKER_EPOCH;
   }
 
   /** The follower's broker id; empty unless the request has that broker's registered epoch. */
-  private OptionalInt member(FetchRequestData request, Call call) {
+  private OptionalInt verifiedFollowerId(FetchRequestData request, Call call) {
     int id = FetchRequest.replicaId(request);
-    long proof = proof(request, call);
+    long proof = claimedBrokerEpoch(request, call);
     boolean proven =
         images
             .get()

@@ -44,16 +44,18 @@ public final class FetchQuotaHandler extends Handler<FetchRequestData> {
     long connection = call.client().connectionId();
     long waitNanos = quota.claimTurn(connection);
     if (waitNanos > 0) {
-      handler.handleWithoutRecords(request, pausing(call, quota, _ -> waitNanos));
+      handler.handleWithoutRecords(request, throttlingCall(call, quota, _ -> waitNanos));
     } else {
       request.setMaxBytes((int) Math.min(request.maxBytes(), Math.ceil(quota.perSecond())));
       handler.handle(
           request,
-          pausing(call, quota, response -> quota.takeInTurn(connection, (double) bytes(response))));
+          throttlingCall(
+              call, quota, response -> quota.takeInTurn(connection, (double) bytes(response))));
     }
   }
 
-  private static Call pausing(Call call, Quota quota, ToLongFunction<FetchResponseData> owedNanos) {
+  private static Call throttlingCall(
+      Call call, Quota quota, ToLongFunction<FetchResponseData> owedNanos) {
     return new InterceptedCall(
         call,
         message -> {

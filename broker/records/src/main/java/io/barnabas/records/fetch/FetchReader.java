@@ -35,6 +35,7 @@ final class FetchReader {
 
   /**
    * The options of a consumer's fetch.
+   *
    * @param committedOnly whether its isolation level is read_committed
    * @param leaderOnly whether its request version is too old to read from followers
    * @param near the IDs of the brokers in its rack, which it should prefer
@@ -62,6 +63,7 @@ final class FetchReader {
 
   /**
    * Creates the reader for one fetch request of a consumer.
+   *
    * @param maxBytes the limit for all records, which the first batch may exceed
    */
   static FetchReader forConsumer(
@@ -99,12 +101,13 @@ final class FetchReader {
 
   /**
    * Reads the given partitions once. The caller must close the result.
+   *
    * @param others the number of the fetch's partitions that are not read in this pass
    * @param first whether this is the request's first read, which reports a follower's progress
    */
   FetchResult read(List<FetchedPartition> partitions, int others, boolean first, Watcher watcher) {
     FetchResult result = new FetchResult(partitions, others, upTo);
-    FetchAuthorization.Check check = acls.now();
+    FetchAuthorization.Check check = acls.currentCheck();
     try {
       int freeBytes = Math.max(0, maxBytes);
       boolean atLeastOneBatch = maxBytes != NO_RECORDS;
@@ -126,15 +129,15 @@ final class FetchReader {
   }
 
   private static boolean isRefused(
-      FetchedPartition partition, int place, FetchAuthorization.Check check, FetchResult result) {
+      FetchedPartition partition, int index, FetchAuthorization.Check check, FetchResult result) {
     try {
       check.accept(partition.key());
       return false;
     } catch (TopicAuthorizationException e) {
-      result.failed(place, Errors.forException(e), -1);
+      result.recordError(index, Errors.forException(e), -1);
       return true;
     } catch (UnknownTopicIdException e) {
-      result.unknown(place, Errors.UNKNOWN_TOPIC_ID);
+      result.recordUnknownPartition(index, Errors.UNKNOWN_TOPIC_ID);
       return true;
     }
   }
@@ -149,15 +152,15 @@ final class FetchReader {
    * is never true for a follower outside the ISR, whose fetches must be seen so that it can rejoin
    * even without new records.
    */
-  boolean isQuiet(FetchResult result, int place) {
-    Replica replica = result.replica(place);
-    return result.isQuiet(place)
+  boolean isClientUpToDate(FetchResult result, int index) {
+    Replica replica = result.replica(index);
+    return result.isClientUpToDate(index)
         && (asks == null || (replica != null && replica.inSyncReplicas().contains(asks.broker())));
   }
 
   private int read(
       FetchedPartition partition,
-      int place,
+      int index,
       FetchSpec spec,
       @Nullable FollowerFetch follower,
       Watcher watcher,
@@ -167,7 +170,8 @@ final class FetchReader {
       watcher.found(partition, replica);
       OptionalInt nearer = replica.preferredReadReplica(consumer.near(), spec.fetchOffset());
       if (nearer.isPresent()) {
-        result.nearer(place, replica, replica.readOffsetsOnly(spec), nearer.getAsInt());
+        result.recordPreferredReplica(
+            index, replica, replica.readOffsetsOnly(spec), nearer.getAsInt());
         return 0;
       }
       ReplicaRead read =
@@ -178,21 +182,21 @@ final class FetchReader {
         partition.reportHighWatermark(
             replica, follower.broker(), read.divergingEpoch().get().endOffset());
       }
-      result.found(place, replica, read);
+      result.recordRead(index, replica, read);
       return read.records().chargedBytes();
     } catch (UnknownTopicIdException | UnknownTopicOrPartitionException e) {
-      result.unknown(place, Errors.forException(e));
+      result.recordUnknownPartition(index, Errors.forException(e));
     } catch (OffsetOutOfRangeException e) {
       // A follower needs the log's start offset to begin again there.
-      result.failed(
-          place, Errors.forException(e), follower == null ? -1 : partition.foundLogStart());
+      result.recordError(
+          index, Errors.forException(e), follower == null ? -1 : partition.foundLogStart());
     } catch (KafkaStorageException e) {
       partition
           .topic()
           .ifPresent(topic -> replicas.traffic().add(topic, TrafficCounters.Kind.FAILED_READS, 1));
-      result.failed(place, Errors.KAFKA_STORAGE_ERROR, -1);
+      result.recordError(index, Errors.KAFKA_STORAGE_ERROR, -1);
     } catch (ApiException e) {
-      result.failed(place, Errors.forException(e), -1);
+      result.recordError(index, Errors.forException(e), -1);
     }
     return 0;
   }

@@ -39,8 +39,9 @@ final class FetchResponseBuilder {
 
   /**
    * Creates the builder for one fetch request.
+   *
    * @param committedOnly whether the client is read_committed, and so gets the list of aborted
-   * transactions
+   *     transactions
    */
   FetchResponseBuilder(Call call, CurrentLeaders leaders, boolean committedOnly) {
     this.call = call;
@@ -56,6 +57,7 @@ final class FetchResponseBuilder {
   /**
    * Builds a response with all partitions, and opens a fetch session if the client wants one and
    * there is capacity.
+   *
    * @param broker the follower's broker ID; empty for other clients
    */
   FetchResponseData full(
@@ -64,7 +66,7 @@ final class FetchResponseBuilder {
         context.opensSession()
             ? sessions.open(context.fetched(), context.usesTopicIds(), broker)
             : Optional.empty();
-    session.ifPresent(s -> s.locked(() -> remember(result)));
+    session.ifPresent(s -> s.locked(() -> markOffsetsSent(result)));
     for (int i = 0; i < result.size(); i++) {
       add(result, i);
     }
@@ -72,10 +74,10 @@ final class FetchResponseBuilder {
         session.map(FetchSession::id).orElse(FetchMetadata.INVALID_SESSION_ID));
   }
 
-  private static boolean remember(FetchResult result) {
+  private static boolean markOffsetsSent(FetchResult result) {
     boolean any = false;
     for (int i = 0; i < result.size(); i++) {
-      any |= isNews(result, i);
+      any |= checkChangedAndMarkSent(result, i);
     }
     return any;
   }
@@ -91,7 +93,7 @@ final class FetchResponseBuilder {
           if (session.epoch() != context.nextEpoch()) {
             return false;
           }
-          addNews(result);
+          addChangedPartitions(result);
           return true;
         });
     if (!current) {
@@ -101,10 +103,10 @@ final class FetchResponseBuilder {
     return response.setSessionId(session.id());
   }
 
-  private void addNews(FetchResult result) {
+  private void addChangedPartitions(FetchResult result) {
     for (int i = 0; i < result.size(); i++) {
       ReplicaRead read = result.read(i);
-      if (isNews(result, i)) {
+      if (checkChangedAndMarkSent(result, i)) {
         add(result, i);
       } else if (read != null) {
         read.close();
@@ -116,38 +118,38 @@ final class FetchResponseBuilder {
    * Returns whether a partition must be in an incremental response, because it has records, an
    * error or changed offsets. Also records those offsets as sent.
    */
-  private static boolean isNews(FetchResult result, int place) {
-    FetchedPartition partition = result.partition(place);
-    ReplicaRead read = result.read(place);
+  private static boolean checkChangedAndMarkSent(FetchResult result, int index) {
+    FetchedPartition partition = result.partition(index);
+    ReplicaRead read = result.read(index);
     if (read == null) {
       partition.errorSent();
       return true;
     }
-    return partition.boundsChanged(read.highWatermark(), read.logStartOffset())
-        || partition.awaits(read.highWatermark(), read.logStartOffset())
+    return partition.updateSentOffsets(read.highWatermark(), read.logStartOffset())
+        || partition.isFollowerBehindOnOffsets(read.highWatermark(), read.logStartOffset())
         || read.records().sizeBytes() > 0
         || read.divergingEpoch().isPresent()
-        || result.nearerReplica(place) != FetchResult.NONE_NEARER;
+        || result.nearerReplica(index) != FetchResult.NONE_NEARER;
   }
 
-  private void add(FetchResult result, int place) {
-    FetchedPartition.Key key = result.partition(place).key();
-    ReplicaRead read = result.read(place);
+  private void add(FetchResult result, int index) {
+    FetchedPartition.Key key = result.partition(index).key();
+    ReplicaRead read = result.read(index);
     Errors error =
-        LegacyErrors.translateForVersion(ApiKeys.FETCH, call.version(), result.error(place));
+        LegacyErrors.translateForVersion(ApiKeys.FETCH, call.version(), result.error(index));
     PartitionData data =
         new PartitionData().setPartitionIndex(key.partition()).setErrorCode(error.code());
     if (read == null) {
       data.setHighWatermark(-1)
-          .setLogStartOffset(result.logStartOffset(place))
+          .setLogStartOffset(result.logStartOffset(index))
           .setRecords(MemoryRecords.EMPTY);
       if (call.version() >= FIRST_WITH_LEADERS) {
         addLeader(key, error, data);
       }
     } else {
       fill(data, read);
-      data.setPreferredReadReplica(result.nearerReplica(place));
-      long compactedEnd = result.partition(place).compactedByOthers();
+      data.setPreferredReadReplica(result.nearerReplica(index));
+      long compactedEnd = result.partition(index).compactedByOthers();
       if (compactedEnd != CompactedEnds.NONE) {
         TaggedField.COMPACTED_END.putLong(data, compactedEnd);
       }

@@ -47,6 +47,7 @@ final class FetchResult implements FetchSource.Result {
 
   /**
    * Creates an empty result for the given partitions.
+   *
    * @param others the number of the fetch's other partitions, which are unchanged and not read
    */
   FetchResult(List<FetchedPartition> partitions, int others, ReadLimit upTo) {
@@ -65,43 +66,47 @@ final class FetchResult implements FetchSource.Result {
     return reads.length;
   }
 
-  FetchedPartition partition(int place) {
-    return partitions.get(place);
+  FetchedPartition partition(int index) {
+    return partitions.get(index);
   }
 
   /** Stores the successful read of the partition at an index, and takes ownership of it. */
-  void found(int place, Replica replica, ReplicaRead read) {
-    replicas[place] = replica;
-    reads[place] = read;
-    bytes += wanted(place, read.records());
+  void recordRead(int index, Replica replica, ReplicaRead read) {
+    replicas[index] = replica;
+    reads[index] = read;
+    bytes += bytesTowardsMinimum(index, read.records());
     urgent |= read.divergingEpoch().isPresent();
-    news |= partitions.get(place).awaits(read.highWatermark(), read.logStartOffset());
+    news |=
+        partitions
+            .get(index)
+            .isFollowerBehindOnOffsets(read.highWatermark(), read.logStartOffset());
     known++;
   }
 
   /**
    * Stores that the client should read the partition at an index from another broker, which makes
    * the fetch respond at once.
+   *
    * @param read a read with offsets but no records
    */
-  void nearer(int place, Replica replica, ReplicaRead read, int broker) {
-    found(place, replica, read);
-    nearerReplicas[place] = broker;
+  void recordPreferredReplica(int index, Replica replica, ReplicaRead read, int broker) {
+    recordRead(index, replica, read);
+    nearerReplicas[index] = broker;
     urgent = true;
   }
 
   /** The broker that the client should read from, or {@link #NONE_NEARER}. */
-  int nearerReplica(int place) {
-    return nearerReplicas[place];
+  int nearerReplica(int index) {
+    return nearerReplicas[index];
   }
 
   /**
    * The bytes that count towards the fetch's minimum. A read that the limit has cut counts as full,
    * because waiting would not add to it.
    */
-  private int wanted(int place, LogSlice records) {
+  private int bytesTowardsMinimum(int index, LogSlice records) {
     return records.isCut()
-        ? Math.max(records.sizeBytes(), partitions.get(place).maxBytes())
+        ? Math.max(records.sizeBytes(), partitions.get(index).maxBytes())
         : records.sizeBytes();
   }
 
@@ -109,8 +114,8 @@ final class FetchResult implements FetchSource.Result {
    * Notes a partition that the cluster does not know. The fetch may wait, because the partition may
    * be created soon.
    */
-  void unknown(int place, Errors error) {
-    errors[place] = error;
+  void recordUnknownPartition(int index, Errors error) {
+    errors[index] = error;
     lacksReplicas = true;
   }
 
@@ -119,9 +124,9 @@ final class FetchResult implements FetchSource.Result {
    *
    * @param logStartOffset -1 if the client does not need it
    */
-  void failed(int place, Errors error, long logStartOffset) {
-    errors[place] = error;
-    logStarts[place] = logStartOffset;
+  void recordError(int index, Errors error, long logStartOffset) {
+    errors[index] = error;
+    logStarts[index] = logStartOffset;
     urgent = true;
     known++;
     lacksReplicas |= error == Errors.NOT_LEADER_OR_FOLLOWER;
@@ -151,8 +156,8 @@ final class FetchResult implements FetchSource.Result {
   }
 
   /** Returns the error of the partition at an index, or NONE if it was read. */
-  Errors error(int place) {
-    Errors error = errors[place];
+  Errors error(int index) {
+    Errors error = errors[index];
     return error == null ? Errors.NONE : error;
   }
 
@@ -160,25 +165,25 @@ final class FetchResult implements FetchSource.Result {
    * Returns the log start offset to report with OFFSET_OUT_OF_RANGE for the partition at an index,
    * and -1 for any other result.
    */
-  long logStartOffset(int place) {
-    return error(place) == Errors.OFFSET_OUT_OF_RANGE ? logStarts[place] : -1;
+  long logStartOffset(int index) {
+    return error(index) == Errors.OFFSET_OUT_OF_RANGE ? logStarts[index] : -1;
   }
 
   /**
    * Returns the read of the partition at an index, or null if it failed. Its offsets remain
    * available after it is closed.
    */
-  @Nullable ReplicaRead read(int place) {
-    return reads[place];
+  @Nullable ReplicaRead read(int index) {
+    return reads[index];
   }
 
   /** Returns the replica of the partition at an index, or null if it could not be read. */
-  @Nullable Replica replica(int place) {
-    return replicas[place];
+  @Nullable Replica replica(int index) {
+    return replicas[index];
   }
 
-  boolean hasRecords(int place) {
-    ReplicaRead read = reads[place];
+  boolean hasRecords(int index) {
+    ReplicaRead read = reads[index];
     return read != null && read.records().sizeBytes() > 0;
   }
 
@@ -186,14 +191,14 @@ final class FetchResult implements FetchSource.Result {
    * Returns whether the client is up to date on the partition at an index, so that it needs no read
    * until its replica changes. The caller must hold the session's lock.
    */
-  boolean isQuiet(int place) {
-    ReplicaRead read = reads[place];
+  boolean isClientUpToDate(int index) {
+    ReplicaRead read = reads[index];
     return read != null
-        && nearerReplicas[place] == NONE_NEARER
+        && nearerReplicas[index] == NONE_NEARER
         && read.divergingEpoch().isEmpty()
         && partitions
-            .get(place)
-            .hasAll(read.highWatermark(), read.logStartOffset(), read.readableEnd());
+            .get(index)
+            .isClientUpToDate(read.highWatermark(), read.logStartOffset(), read.readableEnd());
   }
 
   /**
@@ -231,7 +236,7 @@ final class FetchResult implements FetchSource.Result {
    *
    * @param toFollower whether another node gets them
    */
-  void sent(TrafficCounters traffic, boolean toFollower) {
+  void recordTraffic(TrafficCounters traffic, boolean toFollower) {
     for (int i = 0; i < reads.length; i++) {
       Replica replica = replicas[i];
       ReplicaRead read = reads[i];
@@ -250,7 +255,7 @@ final class FetchResult implements FetchSource.Result {
   }
 
   /** Notes a consumer's reads and errors in the table of clients. */
-  void noteIn(ClientActivity client) {
+  void recordClientActivity(ClientActivity client) {
     for (int i = 0; i < reads.length; i++) {
       FetchedPartition partition = partitions.get(i);
       int index = partition.key().partition();
@@ -267,7 +272,9 @@ final class FetchResult implements FetchSource.Result {
                 .withResource(partition.topic(), index)
                 .withOffset(offset)
                 .withMessage(
-                    error(i) == Errors.OFFSET_OUT_OF_RANGE ? partition.foundRange() : null));
+                    error(i) == Errors.OFFSET_OUT_OF_RANGE
+                        ? partition.describeOffsetRange()
+                        : null));
       }
     }
   }

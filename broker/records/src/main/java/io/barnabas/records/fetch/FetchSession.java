@@ -21,7 +21,7 @@ final class FetchSession {
    * The interval at which all partitions of a session are read, because a log start offset can move
    * without a notification.
    */
-  private static final long ALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long FULL_READ_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * The estimated heap use of one partition in a session, with its map entries and listener but
@@ -58,7 +58,7 @@ final class FetchSession {
     this.usesTopicIds = usesTopicIds;
     createdMs = nowMs;
     lastUsedMs = nowMs;
-    allReadNanos = TimeUnit.MILLISECONDS.toNanos(nowMs) - ALL_NANOS;
+    allReadNanos = TimeUnit.MILLISECONDS.toNanos(nowMs) - FULL_READ_INTERVAL_NANOS;
     for (FetchedPartition partition : fetched) {
       partitions.put(partition.key(), partition);
       bytes += bytesOf(partition.key());
@@ -101,7 +101,7 @@ final class FetchSession {
   ReadyPartitions.Taken takeReady(long nowNanos) {
     lock.lock();
     try {
-      if (nowNanos - allReadNanos >= ALL_NANOS) {
+      if (nowNanos - allReadNanos >= FULL_READ_INTERVAL_NANOS) {
         allReadNanos = nowNanos;
         ready.add(partitions.keySet());
       }
@@ -155,7 +155,7 @@ final class FetchSession {
     lock.lock();
     try {
       closed = true;
-      partitions.values().forEach(FetchedPartition::ignore);
+      partitions.values().forEach(FetchedPartition::stopListening);
     } finally {
       lock.unlock();
     }
@@ -178,7 +178,7 @@ final class FetchSession {
       keys.add(partition.key());
       FetchedPartition before = partitions.put(partition.key(), partition);
       if (before != null) {
-        partition.follows(before);
+        partition.inheritSessionState(before);
       } else {
         bytes += bytesOf(partition.key());
       }
@@ -187,7 +187,7 @@ final class FetchSession {
     for (FetchedPartition.Key key : forgotten) {
       FetchedPartition before = partitions.remove(key);
       if (before != null) {
-        before.ignore();
+        before.stopListening();
         bytes -= bytesOf(key);
       }
     }
@@ -213,7 +213,7 @@ final class FetchSession {
     return size;
   }
 
-  void countedAs(long countedBytes) {
+  void setAccountedBytes(long countedBytes) {
     size = countedBytes;
   }
 }

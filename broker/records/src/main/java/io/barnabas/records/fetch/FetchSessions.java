@@ -70,7 +70,7 @@ final class FetchSessions {
     }
     FetchContext context = session.locked(() -> incremental(session, asked));
     if (context instanceof FetchContext.Incremental) {
-      count(session, session.locked(session::bytes));
+      updateAccountedSize(session, session.locked(session::bytes));
     } else if (context instanceof FetchContext.Full) {
       remove(session.id());
     }
@@ -107,7 +107,7 @@ final class FetchSessions {
         evictions.add(ofBrokers.add(broker.getAsInt(), session, fetched));
         return Optional.of(session);
       }
-      if (fetched.isEmpty() || !freeSpace(size, nowMs)) {
+      if (fetched.isEmpty() || !evictToFit(size, nowMs)) {
         return Optional.empty();
       }
       FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
@@ -120,7 +120,7 @@ final class FetchSessions {
     }
   }
 
-  private boolean freeSpace(long size, long nowMs) {
+  private boolean evictToFit(long size, long nowMs) {
     long maxBytes = heap.limitBytes();
     if (size > maxBytes) {
       return false;
@@ -143,7 +143,7 @@ final class FetchSessions {
     }
     FetchSession victim = oldest.next();
     if (nowMs - victim.lastUsedMs() <= EVICTION_MS) {
-      victim = smallest(size, nowMs);
+      victim = smallestEvictableSession(size, nowMs);
     }
     if (victim != null) {
       forget(victim);
@@ -152,7 +152,7 @@ final class FetchSessions {
     return victim != null;
   }
 
-  private @Nullable FetchSession smallest(long below, long nowMs) {
+  private @Nullable FetchSession smallestEvictableSession(long below, long nowMs) {
     FetchSession smallest = null;
     long size = below;
     for (FetchSession session : sessions.values()) {
@@ -190,13 +190,13 @@ final class FetchSessions {
    * Updates the accounted size of a session, and evicts it if the heap limit is exceeded. Its
    * client then opens a new session or fetches without one.
    */
-  private void count(FetchSession session, long size) {
+  private void updateAccountedSize(FetchSession session, long size) {
     lock.lock();
     try {
       if (sessions.get(session.id()) == session && session.size() != size) {
         long maxBytes = heap.limitBytes();
         add(size - session.size());
-        session.countedAs(size);
+        session.setAccountedBytes(size);
         if (bytes > maxBytes) {
           forget(session);
           evictions.increment();

@@ -136,13 +136,14 @@ final class FetchedPartition {
    * because its own is lower. A DeleteRecords request may be waiting for the follower to delete
    * records.
    */
-  boolean awaits(long highWatermark, long logStartOffset) {
+  boolean isFollowerBehindOnOffsets(long highWatermark, long logStartOffset) {
     return Math.min(highWatermark, fetchOffset) > knownHighWatermark
         || (logStart >= 0 && Math.min(logStartOffset, fetchOffset) > logStart);
   }
 
   /**
    * Returns this node's replica of the partition, cached while it stays readable.
+   *
    * @throws ApiException if the partition is unknown or not served here
    */
   Replica replica(Replicas replicas) {
@@ -175,7 +176,7 @@ final class FetchedPartition {
    * Returns a sentence with the log start and end offsets of the partition's replica, to explain an
    * OFFSET_OUT_OF_RANGE error.
    */
-  String foundRange() {
+  String describeOffsetRange() {
     Replica known = replica;
     return known == null
         ? "This node has no replica"
@@ -221,7 +222,7 @@ final class FetchedPartition {
    * Copies the cached replica, the listener and the last sent offsets from the session entry that
    * this object replaces.
    */
-  void follows(FetchedPartition before) {
+  void inheritSessionState(FetchedPartition before) {
     replica = before.replica;
     listenedTo = before.listenedTo;
     registration = before.registration;
@@ -238,7 +239,7 @@ final class FetchedPartition {
     }
   }
 
-  void ignore() {
+  void stopListening() {
     registration.cancel();
     listenedTo = null;
   }
@@ -248,18 +249,18 @@ final class FetchedPartition {
    * start offset. A follower's own report is checked too, because it resets those offsets in each
    * new leader epoch.
    */
-  boolean hasAll(long highWatermark, long logStartOffset, long readableEnd) {
+  boolean isClientUpToDate(long highWatermark, long logStartOffset, long readableEnd) {
     return highWatermark == sentHighWatermark
         && logStartOffset == sentLogStartOffset
         && fetchOffset >= readableEnd
-        && !awaits(highWatermark, logStartOffset);
+        && !isFollowerBehindOnOffsets(highWatermark, logStartOffset);
   }
 
   /**
    * Returns whether the high watermark or log start offset differs from those last sent to the
    * client, and records them as sent.
    */
-  boolean boundsChanged(long highWatermark, long logStartOffset) {
+  boolean updateSentOffsets(long highWatermark, long logStartOffset) {
     boolean changed = highWatermark != sentHighWatermark || logStartOffset != sentLogStartOffset;
     sentHighWatermark = highWatermark;
     sentLogStartOffset = logStartOffset;

@@ -25,6 +25,7 @@ final class FollowerSessions {
 
   /**
    * Creates an empty cache of followers' fetch sessions.
+   *
    * @param heap the heap share for all followers' sessions, of which one broker may use half
    * @param closer is called with each session that is removed
    */
@@ -93,7 +94,7 @@ final class FollowerSessions {
     if (entry == null || !entry.session.equals(session)) {
       return 0;
     }
-    session.countedAs(bytes);
+    session.setAccountedBytes(bytes);
     return evict(entry.broker);
   }
 

@@ -78,7 +78,7 @@ final class ReadyPartitions {
   }
 
   /** Removes this callback, unless another one has replaced it. */
-  void ignore(Runnable wake) {
+  void removeListener(Runnable wake) {
     lock.lock();
     try {
       if (waiting.equals(wake)) {

@@ -42,7 +42,7 @@ final class SessionFetch implements FetchSource<FetchResult> {
       List<FetchedPartition> due = session.partitions(taken.keys());
       int others = session.partitionCount() - due.size();
       FetchResult result = reader.read(due, others, first, this::listenTo);
-      session.ready().add(unquiet(result));
+      session.ready().add(partitionsToReadAgain(result));
       done = true;
       return result;
     } finally {
@@ -60,12 +60,12 @@ final class SessionFetch implements FetchSource<FetchResult> {
    * Returns the partitions that must be read again even if their replicas do not change. Those that
    * returned records come last, for fairness.
    */
-  private List<FetchedPartition.Key> unquiet(FetchResult result) {
+  private List<FetchedPartition.Key> partitionsToReadAgain(FetchResult result) {
     List<FetchedPartition.Key> unsent = new ArrayList<>();
     List<FetchedPartition.Key> sent = new ArrayList<>();
     session.locked(() -> {
       for (int i = 0; i < result.size(); i++) {
-        if (!reader.isQuiet(result, i)) {
+        if (!reader.isClientUpToDate(result, i)) {
           (result.hasRecords(i) ? sent : unsent).add(result.partition(i).key());
         }
       }
@@ -88,7 +88,7 @@ final class SessionFetch implements FetchSource<FetchResult> {
   public void stopListening() {
     Runnable wake = waiting;
     if (wake != null) {
-      session.ready().ignore(wake);
+      session.ready().removeListener(wake);
     }
   }
 }

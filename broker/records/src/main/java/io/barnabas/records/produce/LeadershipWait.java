@@ -19,6 +19,7 @@ final class LeadershipWait {
 
   /**
    * Blocks while the replica is a follower that may be about to become the leader.
+   *
    * @param deadlineNanos the end of the wait, on the monotonic clock
    */
   void await(Replica replica, long deadlineNanos) {

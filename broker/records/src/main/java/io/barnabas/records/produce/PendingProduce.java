@@ -78,7 +78,7 @@ final class PendingProduce {
   }
 
   /** Registers an append whose acknowledgement the response must wait for. Does not block. */
-  void await(Replica replica, PartitionProduceResponse partition, AppendTicket ticket) {
+  void addPendingAppend(Replica replica, PartitionProduceResponse partition, AppendTicket ticket) {
     waitsForFollowers |= acks == Acks.ALL && replica.inSyncReplicas().size() > 1;
     Awaited wait = new Awaited(replica.id().topic(), partition, ticket);
     awaited.add(wait);
@@ -92,7 +92,7 @@ final class PendingProduce {
   }
 
   /** Starts to fsync and to replicate all appends. */
-  void makeSafe() {
+  void startFlushAndReplication() {
     for (int i = 0; i < awaited.size(); i++) {
       awaited.get(i).ticket.startFlushAndReplication();
     }
@@ -101,7 +101,7 @@ final class PendingProduce {
   /**
    * Sends the response as soon as all appends are acknowledged. The handler must have filled it in.
    */
-  void start(Clock clock, int timeoutMs) {
+  void respondWhenAcknowledged(Clock clock, int timeoutMs) {
     if (waitsForFollowers && call.activity().tryClaimWriteSample()) {
       sample = new WaitSample(clock);
       awaited.getLast().ticket.whenFlushed(sample);
@@ -111,7 +111,7 @@ final class PendingProduce {
 
   private void send() {
     for (int i = 0; i < awaited.size(); i++) {
-      awaited.get(i).settle();
+      awaited.get(i).copyOutcomeToResponse();
     }
     if (sample != null) {
       sample.end(call.activity());
@@ -210,7 +210,7 @@ final class PendingProduce {
       return countdown.isOver();
     }
 
-    void settle() {
+    void copyOutcomeToResponse() {
       Errors error = outcome;
       partition.setErrorCode(error.code());
       if (error != Errors.NONE) {

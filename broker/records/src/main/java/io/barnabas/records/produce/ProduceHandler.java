@@ -93,7 +93,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
    * How long a produce request waits for this node to learn that it has become the leader. Every
    * live node learns of a new leader in much less time.
    */
-  private static final long NEWS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long LEADER_CHANGE_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final World world;
   private final Replicas replicas;
@@ -127,7 +127,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
             data,
             call,
             replicas.lookup(call.client().hasConnection(), call::recordRemoteWait),
-            world.clock().nanoTime() + NEWS_NANOS);
+            world.clock().nanoTime() + LEADER_CHANGE_GRACE_NANOS);
     if (!isTransactional(data)) {
       appendInBurst(request, _ -> Optional.empty());
     } else if (!mayWriteAs(data.transactionalId(), call)) {
@@ -210,7 +210,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         }
       }
     }
-    return batches.ask(verifier);
+    return batches.verifyWithCoordinator(verifier);
   }
 
   /** Returns the guard for a batch's append, or throws the reason for refusing the batch. */
@@ -262,9 +262,9 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         }
       }
     } finally {
-      starter.execute(pending::makeSafe);
+      starter.execute(pending::startFlushAndReplication);
     }
-    pending.start(world.clock(), request.data().timeoutMs());
+    pending.respondWhenAcknowledged(world.clock(), request.data().timeoutMs());
     return pending;
   }
 
@@ -293,7 +293,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     try {
       Optional<VerificationGuard> guard = guards.of(data);
       replica = replica(topic, data.index(), pending.call(), request.replicas());
-      ByteBuffer batches = ((MemoryRecords) ProducedBatch.present(data.records())).buffer();
+      ByteBuffer batches = ((MemoryRecords) ProducedBatch.requireRecords(data.records())).buffer();
       ProducedBatch.check(batches, pending.call().version(), FIRST_WITH_ZSTD);
       leadershipWait.await(replica, request.leadershipDeadlineNanos());
       refused.check(topic, data, knownProducers(replica));
@@ -305,16 +305,16 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       if (check.isPresent() && !ticket.appended().duplicate()) {
         check.get().appended();
       }
-      count(replica, sizeBytes, ticket.appended());
+      recordTraffic(replica, sizeBytes, ticket.appended());
       pending.call().activity().recordProduce(replica.id().topic(), sizeBytes);
       response
           .setBaseOffset(ticket.appended().firstOffset())
           .setLogAppendTimeMs(ticket.appended().logAppendTimeMs())
           .setLogStartOffset(replica.logStartOffset(ticket.appended()));
-      pending.await(replica, response, ticket);
+      pending.addPendingAppend(replica, response, ticket);
     } catch (RefusedRecordsException e) {
       refuse(data, response, e.error(), e, replica);
-      note(pending.call(), topic, response, e);
+      recordRefusal(pending.call(), topic, response, e);
       for (RefusedRecordsException.RecordError record : e.records()) {
         response
             .recordErrors()
@@ -324,13 +324,13 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
                     .setBatchIndexErrorMessage(record.message()));
       }
     } catch (ApiException e) {
-      refused.note(topic, data, e);
+      refused.recordRefusal(topic, data, e);
       refuse(data, response, Errors.forException(e), e, replica);
-      note(pending.call(), topic, response, e);
+      recordRefusal(pending.call(), topic, response, e);
     }
   }
 
-  private void note(
+  private void recordRefusal(
       Call call, TopicProduceData topic, PartitionProduceResponse refusal, ApiException reason) {
     Errors error = Errors.forCode(refusal.errorCode());
     call.activity()
@@ -375,7 +375,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     return replica;
   }
 
-  private void count(Replica replica, int sizeBytes, Appended appended) {
+  private void recordTraffic(Replica replica, int sizeBytes, Appended appended) {
     String topic = replica.id().topic();
     long records = appended.lastOffset() - appended.firstOffset() + 1;
     replicas.traffic().add(topic, TrafficCounters.Kind.WRITES, 1);

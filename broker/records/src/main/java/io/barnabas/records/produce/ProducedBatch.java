@@ -29,9 +29,10 @@ final class ProducedBatch {
 
   /**
    * Returns a partition's records, checking that they are not null.
+   *
    * @throws InvalidRecordException if they are null
    */
-  static BaseRecords present(@Nullable BaseRecords records) {
+  static BaseRecords requireRecords(@Nullable BaseRecords records) {
     if (records == null) {
       throw new InvalidRecordException("There are no records for the partition");
     }

@@ -16,12 +16,13 @@ import org.apache.kafka.common.protocol.Errors;
  * be retried. A log accepts any sequence from an unknown producer, so appending the second batch
  * would leave the first permanently out of order. The second therefore gets the same error as the
  * first. Thread-safe.
+ *
  * <p>A batch refused here passes on its next attempt, unless an earlier batch was refused again
  * meanwhile. So a stale entry costs one retry, and entries need no expiry.
  */
 public final class RefusedBatches {
   /** The limit for remembered refusals, because a client can invent any number of producer IDs. */
-  private static final int MOST_ENTRIES = 10_000;
+  private static final int MAX_ENTRIES = 10_000;
 
   /**
    * Identifies a producer in one partition. It stores a hash of the topic because names can be
@@ -46,7 +47,8 @@ public final class RefusedBatches {
   private final LinkedHashMap<Key, Refused> last = new LinkedHashMap<>();
 
   /** Notes the refusal of a batch, if its producer will repeat it. */
-  public void note(TopicProduceData topic, PartitionProduceData data, ApiException reason) {
+  public void recordRefusal(
+      TopicProduceData topic, PartitionProduceData data, ApiException reason) {
     Optional<ByteBuffer> header = ProducedBatch.headerOfProducer(data.records());
     if (header.isEmpty() || !(reason instanceof RetriableException)) {
       return;
@@ -56,7 +58,7 @@ public final class RefusedBatches {
     lock.lock();
     try {
       last.putLast(key(topic, data, header.get()), refused);
-      if (last.size() > MOST_ENTRIES) {
+      if (last.size() > MAX_ENTRIES) {
         last.pollFirstEntry();
       }
     } finally {
@@ -66,10 +68,11 @@ public final class RefusedBatches {
 
   /**
    * Refuses a batch that would overtake an earlier refused batch of the same producer.
+   *
    * @param isKnown tests whether the log has state for a producer ID, and so checks its sequences
-   * itself
-   * @throws ApiException with the earlier batch's error; the caller must {@link #note} this refusal
-   * too
+   *     itself
+   * @throws ApiException with the earlier batch's error; the caller must {@link #recordRefusal}
+   *     this refusal too
    */
   public void check(TopicProduceData topic, PartitionProduceData data, LongPredicate isKnown) {
     Optional<ByteBuffer> header = ProducedBatch.headerOfProducer(data.records());

@@ -21,10 +21,11 @@ public record StuckAppends(Replicas replicas) implements Predicate<ApiMessage> {
     return request instanceof ProduceRequestData produced
         && produced.topicData().stream()
             .anyMatch(topic ->
-                topic.partitionData().stream().anyMatch(each -> standsAside(topic, each.index())));
+                topic.partitionData().stream()
+                    .anyMatch(each -> refusesClientsForHungDisk(topic, each.index())));
   }
 
-  private boolean standsAside(TopicProduceData topic, int partition) {
+  private boolean refusesClientsForHungDisk(TopicProduceData topic, int partition) {
     try {
       Replica replica =
           topic.topicId().equals(Uuid.ZERO_UUID)

@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Checks the batches of a Produce request against their transaction. A batch that begins a
  * transaction in its partition needs a confirmation from the transaction's coordinator. For one
- * thread until {@link #ask}.
+ * thread until {@link #verifyWithCoordinator}.
  */
 final class VerifiedBatches {
   /** The first version in which the coordinator adds the partitions by itself. */
@@ -103,7 +103,7 @@ final class VerifiedBatches {
    * Asks the transaction coordinator to verify or add the partitions in which a batch begins the
    * transaction, and records its errors per batch. The future never fails.
    */
-  CompletableFuture<VerifiedBatches> ask(TransactionVerifier verifier) {
+  CompletableFuture<VerifiedBatches> verifyWithCoordinator(TransactionVerifier verifier) {
     if (asked.isEmpty() || isMixed) {
       return CompletableFuture.completedFuture(this);
     }
@@ -115,10 +115,10 @@ final class VerifiedBatches {
             of.producerEpoch(),
             new HashSet<>(asked.values()),
             told.adds());
-    return verifier.verify(request).thenApply(this::with);
+    return verifier.verify(request).thenApply(this::applyVerificationErrors);
   }
 
-  private VerifiedBatches with(Map<TopicPartition, Errors> errors) {
+  private VerifiedBatches applyVerificationErrors(Map<TopicPartition, Errors> errors) {
     asked.forEach((batch, partition) -> {
       Errors error = errors.getOrDefault(partition, Errors.NONE);
       if (error != Errors.NONE) {
@@ -131,6 +131,7 @@ final class VerifiedBatches {
   /**
    * Returns the verification guard to pass to a batch's append, or empty for a non-transactional
    * batch.
+   *
    * @throws ApiException if the batch was refused
    */
   Optional<VerificationGuard> guard(PartitionProduceData batch) {

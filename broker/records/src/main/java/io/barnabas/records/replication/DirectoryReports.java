@@ -49,7 +49,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
    * The timeout for a report to a controller on this same node, to which {@link #TIMEOUT_MS} does
    * not apply.
    */
-  private static final long MOST_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long LOCAL_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -57,7 +57,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
    * How often the retry delay doubles, which caps it at 0.8 s. It stays short because a leader with
    * corrupt data is replaced only after its report.
    */
-  private static final int MOST_DOUBLINGS = 4;
+  private static final int MAX_DOUBLINGS = 4;
 
   private final NodeIdentity self;
   private final ActiveController activeController;
@@ -75,14 +75,15 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
 
   /**
    * The latest report about where a local replica is stored.
+   *
    * @param directory the data directory in which it is intact; empty if it is corrupt
    * @param repairedIn the version of the replica that was repaired, if it was
    */
   private record Report(Optional<Uuid> directory, Optional<ReplicaVersion> repairedIn) {}
 
   // Only the reporting thread uses these fields.
-  private ClusterImage looked = ClusterImage.empty("");
-  private List<Assignment> elsewhere = List.of();
+  private ClusterImage comparedImage = ClusterImage.empty("");
+  private List<Assignment> mismatched = List.of();
   private final Map<Assignment, PartitionImage> refused = new HashMap<>();
   private int failures;
 
@@ -116,7 +117,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     lock.lock();
     try {
       // Most replicas are where the metadata says. Skipping them keeps this map small.
-      if (told.containsKey(replica) || !directory.equals(known(newest, replica))) {
+      if (told.containsKey(replica) || !directory.equals(directoryInMetadata(newest, replica))) {
         told.compute(
             replica,
             (_, last) ->
@@ -146,15 +147,15 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
 
   private void run() {
     while (!signal.isClosed()) {
-      look();
-      if (!hasToTell()) {
+      findMismatchedDirectories();
+      if (!hasReportsToSend()) {
         status.markNotDue("");
         signal.pause();
       } else {
-        List<Assignment> batch = elsewhere.stream().limit(MAX_BATCH).toList();
+        List<Assignment> batch = mismatched.stream().limit(MAX_BATCH).toList();
         Outcome outcome =
             signal
-                .await(send(registration().orElseThrow().epoch(), batch), MOST_NANOS)
+                .await(send(registration().orElseThrow().epoch(), batch), LOCAL_TIMEOUT_NANOS)
                 .orElse(Outcome.UNKNOWN);
         outcome
             .problem()
@@ -164,8 +165,8 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
                         + " Trying again: {}",
                     why));
         outcome.problem().ifPresentOrElse(status::failed, status::succeeded);
-        setAside(outcome.refused());
-        failures = outcome.problem().isPresent() ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
+        recordRefusedReports(outcome.refused());
+        failures = outcome.problem().isPresent() ? Math.min(failures + 1, MAX_DOUBLINGS) : 0;
         boolean _ = signal.sleepUnlessClosed(FIRST_PAUSE_NANOS << failures);
       }
     }
@@ -176,29 +177,29 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
    * would be refused before that.
    */
   private Optional<MetadataRecord.BrokerImage> registration() {
-    return looked
+    return comparedImage
         .broker(self.id())
         .filter(broker -> broker.incarnation().equals(self.incarnation()));
   }
 
-  private boolean hasToTell() {
-    return !elsewhere.isEmpty() && registration().isPresent();
+  private boolean hasReportsToSend() {
+    return !mismatched.isEmpty() && registration().isPresent();
   }
 
   /**
    * Notes the refused reports, so that they are not repeated while their partitions stay unchanged.
    */
-  private void setAside(Map<Assignment, Errors> responses) {
+  private void recordRefusedReports(Map<Assignment, Errors> responses) {
     if (responses.isEmpty()) {
       return;
     }
     responses
         .keySet()
         .forEach(each ->
-            looked
+            comparedImage
                 .partition(each.topicId(), each.partition())
                 .ifPresent(partition -> refused.put(each, partition)));
-    elsewhere = elsewhere.stream().filter(each -> !refused.containsKey(each)).toList();
+    mismatched = mismatched.stream().filter(each -> !refused.containsKey(each)).toList();
     warn(responses);
   }
 
@@ -234,7 +235,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   private String name(Assignment each) {
     return "%s-%s"
         .formatted(
-            looked
+            comparedImage
                 .topicById(each.topicId())
                 .map(TopicImage::name)
                 .orElse(each.topicId().toString()),
@@ -242,12 +243,12 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   /** Finds the replicas whose directory in the metadata is not the actual one. */
-  private void look() {
+  private void findMismatchedDirectories() {
     Map<Replica, Report> actual;
     lock.lock();
     try {
-      looked = newest;
-      told.keySet().removeIf(each -> !isHere(each));
+      comparedImage = newest;
+      told.keySet().removeIf(each -> !isAssignedToThisBroker(each));
       told.entrySet().removeIf(each -> isObsolete(each.getKey(), each.getValue()));
       // The order of Map.copyOf differs between processes, so a seed would not repeat.
       actual = new HashMap<>(told);
@@ -257,13 +258,14 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     refused
         .entrySet()
         .removeIf(each ->
-            looked
+            comparedImage
                 .partition(each.getKey().topicId(), each.getKey().partition())
                 .filter(each.getValue()::equals)
                 .isEmpty());
     List<Assignment> found = new ArrayList<>();
     actual.forEach((replica, report) -> {
-      PartitionImage known = looked.partition(replica.topicId(), replica.partition()).orElseThrow();
+      PartitionImage known =
+          comparedImage.partition(replica.topicId(), replica.partition()).orElseThrow();
       Assignment here =
           new Assignment(
               replica.topicId(),
@@ -277,7 +279,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
         found.add(here);
       }
     });
-    elsewhere = found;
+    mismatched = found;
   }
 
   /**
@@ -285,19 +287,20 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
    * not intact. Only a repair of the replica's current version may change its health then.
    */
   private boolean isObsolete(Replica replica, Report report) {
-    PartitionImage known = looked.partition(replica.topicId(), replica.partition()).orElseThrow();
+    PartitionImage known =
+        comparedImage.partition(replica.topicId(), replica.partition()).orElseThrow();
     return known.healthOf(self.id()) != ReplicaHealth.INTACT
         && report.repairedIn().filter(version -> known.isCurrent(self.id(), version)).isEmpty();
   }
 
-  private boolean isHere(Replica replica) {
-    return looked
+  private boolean isAssignedToThisBroker(Replica replica) {
+    return comparedImage
         .partition(replica.topicId(), replica.partition())
         .filter(partition -> partition.replicas().contains(self.id()))
         .isPresent();
   }
 
-  private Uuid known(ClusterImage image, Replica replica) {
+  private Uuid directoryInMetadata(ClusterImage image, Replica replica) {
     return image
         .partition(replica.topicId(), replica.partition())
         .map(partition -> partition.directoryOf(self.id()))

@@ -48,13 +48,14 @@ final class FollowerSession {
    * Discards the fetch session, so that the next request is a full fetch. It is used when the
    * leader may have lost the session or some of its partitions.
    */
-  void forget() {
+  void resetSession() {
     next = FetchMetadata.INITIAL;
   }
 
   /**
    * Builds the next fetch request for an update that has already been applied to {@link
    * WantedPartitions}.
+   *
    * @param sharers the number of sessions that share the limit for a response's records
    */
   FetchRequestData request(FetchSessionUpdate order, int sharers) {
@@ -104,7 +105,7 @@ final class FollowerSession {
    * Advances the session from a response without a top-level error, and returns its results for the
    * partitions that this node still fetches.
    */
-  List<FetchedPartition> take(FetchResponseData response) {
+  List<FetchedPartition> handleResponse(FetchResponseData response) {
     next =
         response.sessionId() == FetchMetadata.INVALID_SESSION_ID
             ? FetchMetadata.INITIAL

@@ -67,7 +67,7 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
 
   @Override
   public List<FetchedPartition> fetch(FetchSessionUpdate order) throws IOException {
-    wanted.take(order);
+    wanted.applyUpdate(order);
     boolean responded = false;
     try {
       InetSocketAddress to = address();
@@ -75,13 +75,13 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
       FetchResponseData response =
           (FetchResponseData)
               line.sendAndReceive(to, ApiKeys.FETCH, VERSION, request, order.maxWaitMs());
-      List<FetchedPartition> fetched = take(response);
+      List<FetchedPartition> fetched = handleResponse(response);
       responded = true;
       return fetched;
     } finally {
       if (!responded) {
         // The leader may have advanced the session without this node, or may lack partitions of it.
-        session.forget();
+        session.resetSession();
       }
     }
   }
@@ -97,15 +97,15 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
     return endpoint.get().orElseThrow(() -> new IOException("its address is not known"));
   }
 
-  private List<FetchedPartition> take(FetchResponseData response) throws IOException {
+  private List<FetchedPartition> handleResponse(FetchResponseData response) throws IOException {
     Errors error = Errors.forCode(response.errorCode());
     return switch (error) {
-      case NONE -> session.take(response);
+      case NONE -> session.handleResponse(response);
       case FETCH_SESSION_ID_NOT_FOUND,
           INVALID_FETCH_SESSION_EPOCH,
           FETCH_SESSION_TOPIC_ID_ERROR -> {
         // The next request names all partitions again.
-        session.forget();
+        session.resetSession();
         yield List.of();
       }
       default -> throw new IOException("it responded with " + error);

@@ -34,13 +34,13 @@ public final class PeerFetch implements LeaderConnector {
    * of earlier releases keep one session per follower, so several fetchers would evict each
    * other's.
    */
-  private static final int FIRST_RELEASE_WITH_SEVERAL_LINES = 2;
+  private static final int FIRST_RELEASE_WITH_SEVERAL_FETCHERS = 2;
 
   /**
    * The most fetchers per leader that a node uses unless num.replica.fetchers asks for more. One
    * fetcher copies several hundred megabytes a second.
    */
-  private static final int MAX_UNASKED_LINES = 4;
+  private static final int MAX_DEFAULT_FETCHERS = 4;
 
   private final World world;
   private final int nodeId;
@@ -52,6 +52,7 @@ public final class PeerFetch implements LeaderConnector {
 
   /**
    * Creates the connector, without opening a connection.
+   *
    * @param images returns the newest metadata image without blocking
    * @param leastLines gives the value of num.replica.fetchers in an image
    */
@@ -85,11 +86,11 @@ public final class PeerFetch implements LeaderConnector {
   @Override
   public int connectionsPerLeader() {
     ClusterImage image = images.get();
-    if (Features.release(image) < FIRST_RELEASE_WITH_SEVERAL_LINES) {
+    if (Features.release(image) < FIRST_RELEASE_WITH_SEVERAL_FETCHERS) {
       return 1;
     }
     int leaders = Math.max(1, image.brokers().size() - 1);
-    int unasked = Math.min(world.threads().processors() / 2 / leaders, MAX_UNASKED_LINES);
+    int unasked = Math.min(world.threads().processors() / 2 / leaders, MAX_DEFAULT_FETCHERS);
     return Math.clamp(
         Math.max(leastLines.applyAsInt(image), unasked), 1, FetchLimits.MAX_SESSIONS_PER_FOLLOWER);
   }

@@ -31,6 +31,7 @@ public final class PeerLinks implements AutoCloseable {
 
   /**
    * Creates the links to other nodes, without opening a connection.
+   *
    * @param live the settings with the fetch limits and replication throttles
    */
   public PeerLinks(World world, NodeIdentity self, Controller controller, LiveSettings live) {

@@ -86,7 +86,7 @@ final class PeerLogEnds implements LogEnds {
 
   private CompletableFuture<Map<TopicIdPartition, Long>> latestOffsets(
       int leader, IsolationLevel isolation, Collection<TopicIdPartition> ids) {
-    return askMany(
+    return sendListOffsets(
             leader, ListOffsetsRequest.CONSUMER_REPLICA_ID, isolation, ids, PeerLogEnds::latest)
         .thenApply(responses -> {
           Map<TopicIdPartition, Long> ends = new HashMap<>();
@@ -102,7 +102,7 @@ final class PeerLogEnds implements LogEnds {
   @Override
   public CompletableFuture<Set<TopicIdPartition>> partitionsWithoutNewerEpoch(
       int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
-    return askMany(
+    return sendListOffsets(
             broker,
             ListOffsetsRequest.DEBUGGING_REPLICA_ID,
             IsolationLevel.READ_UNCOMMITTED,
@@ -123,7 +123,7 @@ final class PeerLogEnds implements LogEnds {
     return response == Errors.NONE || response == Errors.UNKNOWN_LEADER_EPOCH;
   }
 
-  private CompletableFuture<Map<TopicIdPartition, ListOffsetsPartitionResponse>> askMany(
+  private CompletableFuture<Map<TopicIdPartition, ListOffsetsPartitionResponse>> sendListOffsets(
       int broker,
       int replicaId,
       IsolationLevel isolation,

@@ -37,7 +37,7 @@ public final class PeerProposals implements IsrProposals {
     return activeController
         .send(request(brokerEpoch, proposals), TIMEOUT_MS)
         .thenApply(reply -> responses((AlterPartitionResponseData) reply, proposals))
-        .exceptionallyCompose(failure -> notCarriedOut(failure, proposals));
+        .exceptionallyCompose(failure -> refuseIfNotSent(failure, proposals));
   }
 
   private static List<IsrResponse> refused(Errors error, List<IsrProposal> proposals) {
@@ -48,7 +48,7 @@ public final class PeerProposals implements IsrProposals {
    * Handles a failed AlterPartition request. Returns NOT_CONTROLLER for each proposal if the
    * request was never sent, and otherwise fails, because the outcome is unknown.
    */
-  private static CompletableFuture<List<IsrResponse>> notCarriedOut(
+  private static CompletableFuture<List<IsrResponse>> refuseIfNotSent(
       Throwable failure, List<IsrProposal> proposals) {
     Throwable cause = FutureFailures.cause(failure);
     return cause instanceof NotSentException

@@ -22,7 +22,7 @@ final class WantedPartitions {
 
   private final Map<Key, FetchPosition> all = new LinkedHashMap<>();
 
-  void take(FetchSessionUpdate order) {
+  void applyUpdate(FetchSessionUpdate order) {
     order.removed().forEach(id -> all.remove(Key.of(id)));
     order.changed().forEach(wanted -> all.put(Key.of(wanted.id()), wanted));
   }

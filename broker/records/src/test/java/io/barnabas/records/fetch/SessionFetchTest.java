@@ -69,7 +69,7 @@ class SessionFetchTest {
         numbers.add(result.partition(i).key().partition());
         var read = result.read(i);
         if (read != null) {
-          result.partition(i).boundsChanged(read.highWatermark(), read.logStartOffset());
+          result.partition(i).updateSentOffsets(read.highWatermark(), read.logStartOffset());
         }
       }
       return true;

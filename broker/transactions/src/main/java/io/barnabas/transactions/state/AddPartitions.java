@@ -31,7 +31,7 @@ final class AddPartitions {
           isOpen ? asked.partitions().minus(transaction.partitions()) : asked.partitions();
       // Only clients that keep their epoch across transactions are verified. A newer coordinator
       // may know a later transaction, so a record confirms this node's leadership.
-      step.confirm(transaction);
+      step.rewriteToConfirmLeadership(transaction);
       step.respond(held.waiter(), new PartitionsResult(Errors.NONE, missing));
     } else {
       TransactionPartitions all = transaction.partitions().plus(asked.partitions().list());
@@ -40,10 +40,10 @@ final class AddPartitions {
       } else if (asked.isOfClient()) {
         // Only clients that keep their epoch across transactions add partitions themselves, so a
         // record confirms this node's leadership.
-        step.confirm(transaction);
+        step.rewriteToConfirmLeadership(transaction);
       }
       if (!isOpen) {
-        step.timer(new TransactionTimer.Timeout(asked.id()), transaction.timeoutMs());
+        step.setTimer(new TransactionTimer.Timeout(asked.id()), transaction.timeoutMs());
       }
       step.respond(held.waiter(), PartitionsResult.ALL);
     }
@@ -54,14 +54,14 @@ final class AddPartitions {
     if (known.isEmpty() || producer.id() < 0) {
       return Errors.INVALID_PRODUCER_ID_MAPPING;
     }
-    long currentId = known.get().current().id();
+    long currentId = known.get().currentProducer().id();
     if (currentId != producer.id()) {
       // After a jump of the ids, InitProducer gives a successor a new id instead of the next epoch.
       return SkippedEpochsAndIds.hasJumpedBetween(producer.id(), currentId)
           ? Errors.PRODUCER_FENCED
           : Errors.INVALID_PRODUCER_ID_MAPPING;
     }
-    return known.get().current().equals(producer) && known.get().isUsable()
+    return known.get().currentProducer().equals(producer) && known.get().isUsable()
         ? Errors.NONE
         : Errors.PRODUCER_FENCED;
   }

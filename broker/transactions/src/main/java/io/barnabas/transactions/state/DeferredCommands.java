@@ -36,7 +36,7 @@ final class DeferredCommands {
       refuse(step, asked);
     } else {
       step.hold(asked);
-      step.timerIfNone(new TransactionTimer.Hold(ending.id()), leftMs);
+      step.setTimerIfAbsent(new TransactionTimer.Hold(ending.id()), leftMs);
     }
   }
 
@@ -45,7 +45,7 @@ final class DeferredCommands {
    * markers have taken too long.
    */
   static void refuseAll(TransactionStep step, String id) {
-    step.release(id).forEach(held -> refuse(step, held));
+    step.removeDeferredCommands(id).forEach(held -> refuse(step, held));
   }
 
   private static void refuse(TransactionStep step, Held asked) {
@@ -55,7 +55,7 @@ final class DeferredCommands {
           case TransactionCommand.Add _ -> PartitionsResult.refusal(Errors.CONCURRENT_TRANSACTIONS);
           case TransactionCommand.Initialise _, TransactionCommand.End _ ->
               ProducerResult.refusal(Errors.CONCURRENT_TRANSACTIONS);
-          case TransactionCommand.Marked _ ->
+          case TransactionCommand.MarkersWritten _ ->
               throw new IllegalStateException("markers wait for nothing");
         });
   }

@@ -10,6 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Assigns producer IDs and epochs for transactional IDs (InitProducerId).
+ *
  * <p>A client that sends its current ID and epoch gets the next epoch. One that sends the previous
  * pair has missed a response, and gets the same result again. Anything older is fenced, without
  * affecting the open transaction.
@@ -26,7 +27,7 @@ final class InitProducer {
     if (asked.timeoutMs() <= 0 || asked.timeoutMs() > limits.maxTimeoutMs()) {
       refuse(step, held, Errors.INVALID_TRANSACTION_TIMEOUT);
     } else if (known.isEmpty()) {
-      give(step, asked, held, Optional.empty());
+      assignProducerIdAndEpoch(step, asked, held, Optional.empty());
     } else {
       initialise(step, asked, held, known.get(), image);
     }
@@ -38,9 +39,9 @@ final class InitProducer {
       Held held,
       Transaction transaction,
       ClusterImage image) {
-    Optional<Producer> has = asked.has();
+    Optional<Producer> has = asked.existingProducer();
     boolean repeats = has.isPresent() && has.equals(transaction.former());
-    if (has.isPresent() && !repeats && !has.get().equals(transaction.current())) {
+    if (has.isPresent() && !repeats && !has.get().equals(transaction.currentProducer())) {
       step.confirmRefusal(asked.id(), has.get());
       refuse(step, held, Errors.PRODUCER_FENCED);
     } else if (transaction.status().isEnding()) {
@@ -49,18 +50,19 @@ final class InitProducer {
       EndTransaction.abort(step, transaction, has);
       initialise(step, asked, held, step.state().find(asked.id()).orElseThrow(), image);
     } else if (repeats && transaction.isUsable()) {
-      step.respond(held.waiter(), ProducerResult.of(transaction.current()));
-    } else if (has.isEmpty() && SkippedEpochsAndIds.isSkipped(transaction.current().id(), image)) {
+      step.respond(held.waiter(), ProducerResult.of(transaction.currentProducer()));
+    } else if (has.isEmpty()
+        && SkippedEpochsAndIds.isSkipped(transaction.currentProducer().id(), image)) {
       // Another cluster's producer may have this id, or a living client a later epoch of it.
-      give(step, asked, held, Optional.empty());
+      assignProducerIdAndEpoch(step, asked, held, Optional.empty());
     } else {
-      give(step, asked, held, Optional.of(transaction));
+      assignProducerIdAndEpoch(step, asked, held, Optional.of(transaction));
     }
   }
 
-  private static void give(
+  private static void assignProducerIdAndEpoch(
       TransactionStep step, Initialise asked, Held held, Optional<Transaction> known) {
-    boolean needsId = known.map(Transaction::isUsedUp).orElse(true);
+    boolean needsId = known.map(Transaction::isEpochExhausted).orElse(true);
     if (needsId && asked.newProducerId().isEmpty()) {
       step.respond(held.waiter(), ProducerResult.NEEDS_PRODUCER_ID);
       return;
@@ -68,10 +70,10 @@ final class InitProducer {
     Producer producer =
         needsId
             ? new Producer(asked.newProducerId().getAsLong(), (short) 0)
-            : next(known.orElseThrow().current());
+            : next(known.orElseThrow().currentProducer());
     step.store(
         Transaction.initialised(
-            asked.id(), producer, asked.has(), asked.timeoutMs(), step.nowMs()));
+            asked.id(), producer, asked.existingProducer(), asked.timeoutMs(), step.nowMs()));
     step.respond(held.waiter(), ProducerResult.of(producer));
   }
 

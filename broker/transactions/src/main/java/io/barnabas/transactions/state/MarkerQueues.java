@@ -159,7 +159,8 @@ public final class MarkerQueues {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Each request has its own list, whose identity identifies it.
+  @SuppressWarnings(
+      "ReferenceEquality") // Each request has its own list, whose identity identifies it.
   private void responded(
       int broker, List<Waiting> batch, @Nullable WriteTxnMarkersResponseData response) {
     lock.lock();

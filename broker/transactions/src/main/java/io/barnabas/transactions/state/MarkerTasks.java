@@ -44,7 +44,7 @@ public final class MarkerTasks
    * A marker that is still missing this long after the decision is logged and reported as a
    * failure.
    */
-  private static final long LONG_MS = TimeUnit.MINUTES.toMillis(1);
+  private static final long OVERDUE_MS = TimeUnit.MINUTES.toMillis(1);
 
   private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final int MAX_REMINDERS = 100;
@@ -58,9 +58,10 @@ public final class MarkerTasks
 
   /**
    * Creates the tasks that write transaction markers.
+   *
    * @param images gives this node's newest metadata image
    * @param confirmedImages gives an image that the quorum has confirmed as current, or fails within
-   * a bounded time
+   *     a bounded time
    */
   public MarkerTasks(
       World world,
@@ -99,7 +100,7 @@ public final class MarkerTasks
       }
     }
     Map<TopicPartition, Errors> responses = write(ending, leaderEpoch, byLeader);
-    List<TopicPartition> done = new ArrayList<>(deleted(missing));
+    List<TopicPartition> done = new ArrayList<>(confirmDeleted(missing));
     responses.forEach((partition, error) -> {
       if (needsNoMarker(error)) {
         done.add(partition);
@@ -108,12 +109,12 @@ public final class MarkerTasks
     // A log written by Kafka may have an ending transaction without partitions, which needs no
     // markers.
     if (done.isEmpty() && !ending.partitions().isEmpty()) {
-      remind(ending, responses);
+      reportIfOverdue(ending, responses);
       throw new NotLeaderOrFollowerException(
           "No partition has accepted its transaction marker: " + responses);
     }
     status.succeeded(subject(ending));
-    return new TransactionCommand.Marked(ending, TransactionPartitions.of(done));
+    return new TransactionCommand.MarkersWritten(ending, TransactionPartitions.of(done));
   }
 
   /**
@@ -134,7 +135,7 @@ public final class MarkerTasks
    * Returns those of the locally unknown partitions that the quorum confirms as deleted. This
    * node's metadata might merely lack a recreated topic that has records of the transaction.
    */
-  private List<TopicPartition> deleted(List<TopicPartition> missing) {
+  private List<TopicPartition> confirmDeleted(List<TopicPartition> missing) {
     if (missing.isEmpty()) {
       return List.of();
     }
@@ -184,12 +185,12 @@ public final class MarkerTasks
     return error == Errors.NONE || error == Errors.INVALID_PRODUCER_EPOCH;
   }
 
-  private void remind(PendingMarkers ending, Map<TopicPartition, Errors> responses) {
+  private void reportIfOverdue(PendingMarkers ending, Map<TopicPartition, Errors> responses) {
     long sinceMs = world.clock().wallTimeMillis() - ending.decidedMs();
-    if (sinceMs >= LONG_MS) {
+    if (sinceMs >= OVERDUE_MS) {
       status.failed(subject(ending), "%s have no marker.".formatted(ending.partitions().list()));
     }
-    if (sinceMs >= LONG_MS && reminders.isDue(ending.id())) {
+    if (sinceMs >= OVERDUE_MS && reminders.isDue(ending.id())) {
       LOG.warn(
           "The transaction of {} ended {} s ago, and {} have no marker yet. Consumers"
               + " with read_committed are blocked there. The leaders respond with {}",

@@ -4,6 +4,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The result of adding partitions to a transaction, or of verifying them.
+ *
  * @param error the error for all partitions, or NONE
  * @param missing for a verification, the partitions that are not in the transaction
  */

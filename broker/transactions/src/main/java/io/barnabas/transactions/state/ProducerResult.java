@@ -5,10 +5,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The result of InitProducerId or EndTxn in the coordinator.
+ *
  * @param producer the producer ID and epoch to use from now on, or {@link #NO_PRODUCER} after an
- * error
+ *     error
  * @param needsProducerId whether nothing was changed because the command must be resubmitted with a
- * new producer ID
+ *     new producer ID
  */
 public record ProducerResult(Errors error, Producer producer, boolean needsProducerId) {
   public static final Producer NO_PRODUCER = new Producer(-1, (short) -1);

@@ -5,21 +5,24 @@ import java.util.Optional;
 
 /**
  * A transactional ID with its producer and its latest transaction. Immutable.
+ *
  * <pre>
  * EMPTY, COMPLETE_*  -- partitions are added --> ONGOING
  * ONGOING            -- end, or timeout      --> PREPARE_COMMIT or PREPARE_ABORT
  * PREPARE_*          -- all markers written  --> COMPLETE_*
  * EMPTY, COMPLETE_*  -- producer initialized --> EMPTY
  * </pre>
+ *
  * <p>From {@code transaction.version} 2 on, ending a transaction raises the producer epoch, so that
  * each transaction has its own (KIP-890). Epoch 32767 is reserved for markers: a producer whose
  * epochs are exhausted gets a new producer ID.
+ *
  * @param producer the producer ID and epoch of the open or last transaction, or of its markers
- * while it is ending
+ *     while it is ending
  * @param former the client's previous producer ID and epoch, which identify a retried request;
- * empty if a client with them is fenced
+ *     empty if a client with them is fenced
  * @param nextProducerId the client's next producer ID, with epoch 0, or {@link #NO_ID} if it keeps
- * its ID
+ *     its ID
  * @param timeoutMs the time after which the coordinator aborts an open transaction
  * @param partitions the open transaction's partitions, or those without a marker while it is ending
  * @param startedMs when the transaction began, or -1 if there was none
@@ -69,15 +72,15 @@ public record Transaction(
   }
 
   /** Returns the producer ID and epoch that the client must use in its next request. */
-  Producer current() {
+  Producer currentProducer() {
     return nextProducerId == NO_ID ? producer : new Producer(nextProducerId, (short) 0);
   }
 
   /**
    * Returns whether the producer epoch is exhausted, so that raising it requires a new producer ID.
    */
-  boolean isUsedUp() {
-    return current().epoch() >= LAST_EPOCH;
+  boolean isEpochExhausted() {
+    return currentProducer().epoch() >= LAST_EPOCH;
   }
 
   /**
@@ -85,7 +88,7 @@ public record Transaction(
    * reserved for markers.
    */
   boolean isUsable() {
-    return current().epoch() <= LAST_EPOCH;
+    return currentProducer().epoch() <= LAST_EPOCH;
   }
 
   /**
@@ -118,6 +121,7 @@ public record Transaction(
   /**
    * Returns the transaction in PREPARE_COMMIT or PREPARE_ABORT with the next producer epoch.
    * Without partitions it is complete at once.
+   *
    * @param former the producer ID and epoch with which the client may retry its request
    * @param nextId the client's next producer ID, or {@link #NO_ID} if it keeps its ID
    */
@@ -151,7 +155,7 @@ public record Transaction(
   }
 
   /** Returns the ending transaction with only the given partitions still lacking a marker. */
-  Transaction withLeft(TransactionPartitions left) {
+  Transaction withUnmarkedPartitions(TransactionPartitions left) {
     return new Transaction(
         id,
         producer,
@@ -172,7 +176,7 @@ public record Transaction(
   Transaction complete(long nowMs) {
     return new Transaction(
         id,
-        current(),
+        currentProducer(),
         former,
         NO_ID,
         timeoutMs,
@@ -207,7 +211,7 @@ public record Transaction(
    * Returns the markers that remain to be written, or empty unless the transaction is in
    * PREPARE_COMMIT or PREPARE_ABORT.
    */
-  Optional<PendingMarkers> toEnd() {
+  Optional<PendingMarkers> pendingMarkers() {
     return status.isEnding()
         ? Optional.of(
             new PendingMarkers(

@@ -81,12 +81,12 @@ public final class TransactionMachine
     for (Transaction transaction : state.transactions().values()) {
       if (transaction.status() == TransactionStatus.ONGOING) {
         long leftMs = transaction.startedMs() + transaction.timeoutMs() - nowMs;
-        step.timer(
+        step.setTimer(
             new TransactionTimer.Timeout(transaction.id()),
             Math.clamp(leftMs, 0, transaction.timeoutMs()));
       }
     }
-    step.timer(new TransactionTimer.Expiry(), limits.expiryIntervalMs());
+    step.setTimer(new TransactionTimer.Expiry(), limits.expiryIntervalMs());
     return step.decision();
   }
 
@@ -115,11 +115,11 @@ public final class TransactionMachine
           producers.initialise(step, initialise, asked, image);
       case TransactionCommand.Add add -> AddPartitions.add(step, add, asked);
       case TransactionCommand.End end -> EndTransaction.end(step, end, asked);
-      case TransactionCommand.Marked marked -> {
-        boolean isOver = EndTransaction.marked(step, marked);
+      case TransactionCommand.MarkersWritten marked -> {
+        boolean isOver = EndTransaction.recordWrittenMarkers(step, marked);
         step.respond(asked.waiter(), marked.ending());
         if (isOver) {
-          step.release(marked.id()).forEach(held -> decide(step, held, image));
+          step.removeDeferredCommands(marked.id()).forEach(held -> decide(step, held, image));
         }
       }
     }
@@ -130,7 +130,7 @@ public final class TransactionMachine
       TransactionsState state, TransactionTimer timer, long nowMs) {
     TransactionStep step = new TransactionStep(state, nowMs);
     switch (timer) {
-      case TransactionTimer.Timeout(String id) -> EndTransaction.timedOut(step, id);
+      case TransactionTimer.Timeout(String id) -> EndTransaction.abortTimedOut(step, id);
       case TransactionTimer.Hold(String id) -> DeferredCommands.refuseAll(step, id);
       case TransactionTimer.Expiry _ -> expire(step);
     }
@@ -147,14 +147,14 @@ public final class TransactionMachine
       if (transaction.status().isOver()
           && step.nowMs() - transaction.changedMs() >= limits.idExpirationMs()) {
         if (expired == MAX_EXPIRED) {
-          step.timer(new TransactionTimer.Expiry(), 0);
+          step.setTimer(new TransactionTimer.Expiry(), 0);
           return;
         }
         expired++;
-        step.forget(transaction.id());
+        step.delete(transaction.id());
       }
     }
-    step.timer(new TransactionTimer.Expiry(), limits.expiryIntervalMs());
+    step.setTimer(new TransactionTimer.Expiry(), limits.expiryIntervalMs());
   }
 
   @Override
@@ -174,7 +174,8 @@ public final class TransactionMachine
   @Override
   public HeapGrowth growth(
       TransactionCommand command, TransactionsState before, TransactionsState after) {
-    if (command instanceof TransactionCommand.End || command instanceof TransactionCommand.Marked) {
+    if (command instanceof TransactionCommand.End
+        || command instanceof TransactionCommand.MarkersWritten) {
       return HeapGrowth.NONE;
     }
     Optional<Long> old = before.find(command.id()).map(TransactionMachine::bytesOf);

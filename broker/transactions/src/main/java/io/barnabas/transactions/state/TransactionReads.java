@@ -23,10 +23,11 @@ public final class TransactionReads {
 
   /**
    * The filter of a ListTransactions request.
+   *
    * @param statuses the state names to include; empty for all
    * @param producerIds the producer IDs to include; empty for all
    * @param minDurationMs how long a transaction must have been open; negative to include all, even
-   * completed ones
+   *     completed ones
    */
   public record Filter(
       Set<String> statuses, Set<Long> producerIds, long minDurationMs, Optional<Pattern> ids) {
@@ -59,7 +60,7 @@ public final class TransactionReads {
           .toList();
     }
 
-    private boolean takes(Transaction transaction, long nowMs) {
+    private boolean matches(Transaction transaction, long nowMs) {
       return (statuses.isEmpty() || statuses.contains(transaction.status().text()))
           && (producerIds.isEmpty() || producerIds.contains(transaction.producer().id()))
           && (minDurationMs < 0
@@ -73,7 +74,7 @@ public final class TransactionReads {
   public static List<ListTransactionsResponseData.TransactionState> list(
       TransactionsState state, Filter filter, long nowMs) {
     return state.transactions().values().stream()
-        .filter(transaction -> filter.takes(transaction, nowMs))
+        .filter(transaction -> filter.matches(transaction, nowMs))
         .map(transaction ->
             new ListTransactionsResponseData.TransactionState()
                 .setTransactionalId(transaction.id())

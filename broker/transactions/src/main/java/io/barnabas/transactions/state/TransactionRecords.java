@@ -35,7 +35,7 @@ final class TransactionRecords {
   }
 
   /** The record that deletes a transactional id. */
-  static CoordinatorRecord gone(String id) {
+  static CoordinatorRecord tombstone(String id) {
     return new CoordinatorRecord(key(id), Optional.empty());
   }
 

@@ -40,7 +40,7 @@ final class TransactionStep {
    * Updates a transaction in memory without writing a record, so the change is lost when the
    * coordinator changes.
    */
-  void keep(Transaction transaction) {
+  void updateInMemory(Transaction transaction) {
     state = state.with(transaction);
   }
 
@@ -55,7 +55,7 @@ final class TransactionStep {
    * deposed coordinator cannot report success. That is needed where the epoch cannot distinguish a
    * retry from a request about a later transaction, which only the new coordinator has.
    */
-  void confirm(Transaction unchanged) {
+  void rewriteToConfirmLeadership(Transaction unchanged) {
     records.add(TransactionRecords.of(unchanged));
   }
 
@@ -67,32 +67,32 @@ final class TransactionStep {
   void confirmRefusal(String id, Producer refused) {
     Optional<Transaction> known = state.find(id);
     if (known.isEmpty()) {
-      records.add(TransactionRecords.gone(id));
-    } else if (known.get().current().id() != refused.id()
-        || known.get().current().epoch() <= refused.epoch()) {
-      confirm(known.get());
+      records.add(TransactionRecords.tombstone(id));
+    } else if (known.get().currentProducer().id() != refused.id()
+        || known.get().currentProducer().epoch() <= refused.epoch()) {
+      rewriteToConfirmLeadership(known.get());
     }
   }
 
   /** Deletes a transactional ID from the state and appends its tombstone. */
-  void forget(String id) {
+  void delete(String id) {
     state = state.without(id);
-    records.add(TransactionRecords.gone(id));
+    records.add(TransactionRecords.tombstone(id));
   }
 
   void hold(Held command) {
-    state = state.holding(command.command().id(), command);
+    state = state.withDeferredCommand(command.command().id(), command);
   }
 
   /**
    * Removes and returns the commands that were deferred until a transactional ID's markers are
    * written.
    */
-  List<Held> release(String id) {
+  List<Held> removeDeferredCommands(String id) {
     List<Held> waiting = state.heldFor(id);
     if (!waiting.isEmpty()) {
-      state = state.holdingNothing(id);
-      cancel(new TransactionTimer.Hold(id));
+      state = state.withoutDeferredCommands(id);
+      cancelTimer(new TransactionTimer.Hold(id));
     }
     return waiting;
   }
@@ -102,16 +102,16 @@ final class TransactionStep {
   }
 
   /** Starts a timer, or restarts it if it is already running. */
-  void timer(TransactionTimer timer, long delayMs) {
+  void setTimer(TransactionTimer timer, long delayMs) {
     effects.add(new Effect.SetTimer<>(timer, delayMs));
   }
 
   /** Sets a timer, unless it runs. */
-  void timerIfNone(TransactionTimer timer, long delayMs) {
+  void setTimerIfAbsent(TransactionTimer timer, long delayMs) {
     effects.add(new Effect.StartTimer<>(timer, delayMs));
   }
 
-  void cancel(TransactionTimer timer) {
+  void cancelTimer(TransactionTimer timer) {
     effects.add(new Effect.CancelTimer<>(timer));
   }
 }

@@ -13,10 +13,11 @@ import org.pcollections.TreePVector;
 /**
  * The state of all transactional IDs in one partition of {@code __transaction_state}. Immutable,
  * with cheap updates.
+ *
  * @param transactions the transactions by transactional ID
  * @param endings the markers that remain to be written for ending transactions
  * @param held the commands deferred until a transaction's markers are written, by transactional ID;
- * kept only in memory
+ *     kept only in memory
  */
 public record TransactionsState(
     PMap<String, Transaction> transactions,
@@ -28,6 +29,7 @@ public record TransactionsState(
   /**
    * A command whose response is pending, such as one deferred until a transaction's markers are
    * written.
+   *
    * @param waiter the number that identifies the request to respond to
    */
   record Held(TransactionCommand command, long waiter) {}
@@ -37,14 +39,14 @@ public record TransactionsState(
   }
 
   private PSet<PendingMarkers> endingsWithout(String id) {
-    return find(id).flatMap(Transaction::toEnd).map(endings::minus).orElse(endings);
+    return find(id).flatMap(Transaction::pendingMarkers).map(endings::minus).orElse(endings);
   }
 
   TransactionsState with(Transaction transaction) {
     PSet<PendingMarkers> others = endingsWithout(transaction.id());
     return new TransactionsState(
         transactions.plus(transaction.id(), transaction),
-        transaction.toEnd().map(others::plus).orElse(others),
+        transaction.pendingMarkers().map(others::plus).orElse(others),
         held);
   }
 
@@ -57,12 +59,12 @@ public record TransactionsState(
     return Objects.requireNonNullElse(held.get(id), TreePVector.empty());
   }
 
-  TransactionsState holding(String id, Held command) {
+  TransactionsState withDeferredCommand(String id, Held command) {
     PVector<Held> waiting = Objects.requireNonNullElse(held.get(id), TreePVector.empty());
     return new TransactionsState(transactions, endings, held.plus(id, waiting.plus(command)));
   }
 
-  TransactionsState holdingNothing(String id) {
+  TransactionsState withoutDeferredCommands(String id) {
     return new TransactionsState(transactions, endings, held.minus(id));
   }
 }

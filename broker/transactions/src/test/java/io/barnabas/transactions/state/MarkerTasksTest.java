@@ -179,7 +179,8 @@ class MarkerTasksTest {
     immediateResponse = Optional.of(Errors.NONE);
     TransactionPartitions all = TransactionDriver.partitions(0, 1, 2);
     assertThat(carryOut(all))
-        .isEqualTo(new TransactionCommand.Marked(ending(all), TransactionDriver.partitions(0, 1)));
+        .isEqualTo(
+            new TransactionCommand.MarkersWritten(ending(all), TransactionDriver.partitions(0, 1)));
     assertThat(asked).extracting(Asked::broker).containsExactly(1, 2);
     WritableTxnMarker marker = asked.getFirst().request().markers().getFirst();
     assertThat(marker.coordinatorEpoch()).isEqualTo(EPOCH);
@@ -193,7 +194,7 @@ class MarkerTasksTest {
     TransactionPartitions gone =
         TransactionPartitions.of(
             List.of(new TopicPartition("a", 3), new TopicPartition("gone", 0)));
-    assertThat(carryOut(gone)).isEqualTo(new TransactionCommand.Marked(ending(gone), gone));
+    assertThat(carryOut(gone)).isEqualTo(new TransactionCommand.MarkersWritten(ending(gone), gone));
     assertThat(asked).isEmpty();
   }
 
@@ -205,7 +206,7 @@ class MarkerTasksTest {
         TransactionPartitions.of(
             List.of(new TopicPartition("a", 0), new TopicPartition("anew", 0)));
     TransactionCommand onlyTheOther =
-        new TransactionCommand.Marked(ending(all), TransactionDriver.partitions(0));
+        new TransactionCommand.MarkersWritten(ending(all), TransactionDriver.partitions(0));
     Uuid anew = new Uuid(2, 2);
     PartitionImage partition = new PartitionImage(List.of(1), List.of(1), 1, 0, 0);
     confirmed =
@@ -225,7 +226,7 @@ class MarkerTasksTest {
   void aTransactionWithoutPartitionsIsOverAtOnce() {
     assertThat(carryOut(TransactionPartitions.NONE))
         .isEqualTo(
-            new TransactionCommand.Marked(
+            new TransactionCommand.MarkersWritten(
                 ending(TransactionPartitions.NONE), TransactionPartitions.NONE));
     assertThat(asked).isEmpty();
   }
@@ -243,7 +244,7 @@ class MarkerTasksTest {
     immediateResponse = Optional.of(error);
     TransactionPartitions one = TransactionDriver.partitions(0);
     if (isDone) {
-      assertThat(carryOut(one)).isEqualTo(new TransactionCommand.Marked(ending(one), one));
+      assertThat(carryOut(one)).isEqualTo(new TransactionCommand.MarkersWritten(ending(one), one));
     } else {
       assertThatThrownBy(() -> carryOut(one)).isInstanceOf(NotLeaderOrFollowerException.class);
     }

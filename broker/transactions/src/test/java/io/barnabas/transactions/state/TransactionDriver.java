@@ -161,7 +161,7 @@ final class TransactionDriver {
   }
 
   void mark(PendingMarkers ending, TransactionPartitions done) {
-    assertThat(ask(new TransactionCommand.Marked(ending, done), PendingMarkers.class))
+    assertThat(ask(new TransactionCommand.MarkersWritten(ending, done), PendingMarkers.class))
         .isEqualTo(ending);
   }
 

@@ -61,7 +61,7 @@ class TransactionRecordsTest {
         TransactionRecords.of(transaction(0, Optional.empty(), -1, TransactionStatus.EMPTY, 0));
     assertThat(hex(empty.value().orElseThrow()))
         .isEqualTo("0001000000000000000500000000ea60000000000000000007d0ffffffffffffffff00");
-    assertThat(TransactionRecords.gone(ID))
+    assertThat(TransactionRecords.tombstone(ID))
         .isEqualTo(new CoordinatorRecord(bytes(KEY), Optional.empty()));
   }
 

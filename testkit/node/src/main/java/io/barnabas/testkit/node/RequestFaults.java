@@ -98,7 +98,8 @@ final class RequestFaults {
         Optional<Errors> error = fault.flatMap(Fault::error).or(() -> earlier);
         if (error.isPresent()) {
           forEachBatch(
-              request, (topic, batch) -> refused.note(topic, batch, error.get().exception()));
+              request,
+              (topic, batch) -> refused.recordRefusal(topic, batch, error.get().exception()));
           refuse(api(), request, call, error.get());
         } else if (fault.isEmpty()) {
           next.handle(request, call);

@@ -90,8 +90,8 @@ final class QueueRules {
   private static Mutation archivingStoredAsArchived() {
     return Mutation.replace(
         DeliveryWindow.class,
-        "archiving.stored(DeliveryState.ARCHIVING, 0)",
-        "archiving.stored(DeliveryState.ARCHIVED, 0)");
+        "archiving.toStateRange(DeliveryState.ARCHIVING, 0)",
+        "archiving.toStateRange(DeliveryState.ARCHIVED, 0)");
   }
 
   /** Where queues meet reassignments and transactions. */
@@ -106,9 +106,7 @@ final class QueueRules {
             "A redrive sends no aborted record back",
             "an aborted record is redriven",
             Mutation.replace(
-                "admin.queues.SourceRecords",
-                "transaction.orElse(\"unknown\")",
-                "\"none\""),
+                "admin.queues.SourceRecords", "transaction.orElse(\"unknown\")", "\"none\""),
             "transactions",
             "!committed jobs",
             "a last redrive"));
@@ -136,7 +134,8 @@ final class QueueRules {
         rule(
             "With read_committed, aborted records are not delivered",
             "aborted read",
-            Mutation.replaceBody("queues.partition.BatchReader", "isHidden", "return false;"),
+            Mutation.replaceBody(
+                "queues.partition.BatchReader", "isAbortedAndSkipped", "return false;"),
             "transactions",
             "committed jobs"));
   }
