@@ -17,20 +17,32 @@ final class SettingsDocs {
       """
       # Settings
 
-      The settings of a node, under Kafka's names. They are given in a properties file, with
-      `./barnabas start --config FILE`, or one by one, with `-o name=value`, which goes before
-      the file. A node does not start with an invalid value, and names all of them with their
-      lines. Unknown names get one warning. `./barnabas config check FILE` shows the effect of each
-      line of a file, such as Apache Kafka's `server.properties`, and fails for unknown names, too.
+      This page lists the settings of nodes, topics and groups, with their defaults. A setting that
+      Apache Kafka also has goes by Kafka's name. The type and the allowed values of each setting
+      follow its meaning, in italics.
 
-      This page is written from the code: `mvn -q test -pl apps/console -am -Dtest=SettingsDocsTest
-      -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.rewrite=true`.
+      A node reads its settings from a properties file: `./barnabas start --config FILE`. You can
+      also give single settings on the command line with `-o name=value`. A value on the command
+      line overrides the value in the file.
+
+      A node refuses to start if a setting has an invalid value. The error message names each
+      invalid setting and its line in the file. Unknown setting names do not prevent the start: the
+      node logs one warning for them.
+
+      To check a file without starting a node, run `./barnabas config check FILE`. The command shows
+      the effect of each line, and also reads the `server.properties` of an Apache Kafka broker.
+      Unlike a starting node, the command fails if the file has an unknown setting name.
+
+      <!-- SettingsDocsTest writes this page. Its text is in SettingsDocs. -->
 
       ## Of a node
 
-      The update mode is Kafka's: `cluster-wide` settings can be changed while nodes run, for one of
-      them or for all, with `./barnabas cluster config set`. Such a change overrides
-      the file. `read-only` settings are taken from the file, at the next start.
+      The column "update mode" says how you can change a node's setting, in Kafka's terms:
+
+      - You can change a `cluster-wide` setting while the nodes run, for one node or for all nodes,
+        with `./barnabas cluster config set`. The new value overrides the value in the node's file.
+      - A node reads a `read-only` setting only when it starts. To change such a setting, edit the
+        node's file and restart the node.
 
       """;
   private static final String TOPICS =
@@ -38,9 +50,13 @@ final class SettingsDocs {
 
       ## Of a topic
 
-      Each topic may have its own: `./barnabas topics create TOPIC --config name=value` and
-      `./barnabas topics config set TOPIC name=value`. A topic without a value of its own uses the
-      node's matching setting, or else the default below.
+      Each topic can have its own value for the settings below. Give the value when you create the
+      topic, with `./barnabas topics create TOPIC --config name=value`, or change it later with
+      `./barnabas topics config set TOPIC name=value`.
+
+      A topic that has no value of its own uses the matching setting of the node. For example, a
+      topic without `retention.ms` uses the node's `log.retention.ms`. If the node has no value
+      either, the default in the table applies.
 
       """;
   private static final String GROUPS =
@@ -48,11 +64,17 @@ final class SettingsDocs {
 
       ## Of a group
 
-      Each group may have its own, even before it exists: `./barnabas groups config set \
-      GROUP name=value`. A group without a value of its
-      own uses the node's setting of the same name after `group.`, or else the default \
-      below. Node settings such as
-      `group.share.min.session.timeout.ms` narrow the ranges.
+      Each group can have its own value for the settings below. Set the value with
+      `./barnabas groups config set GROUP name=value`. You can do that before the group exists.
+
+      A group that has no value of its own uses the node's setting whose name is `group.` followed
+      by the name in the table. For example, a group without `share.session.timeout.ms` uses the
+      node's `group.share.session.timeout.ms`. If the node has no such setting, the default in the
+      table applies.
+
+      Some settings of the node limit the values that a group may have. For example,
+      `group.share.min.session.timeout.ms` is the lowest `share.session.timeout.ms` that you can
+      give to a group.
 
       """;
 
@@ -64,8 +86,9 @@ final class SettingsDocs {
       """;
   private static final String RELIED_ON =
       """
-      The following settings switch on features that Barnabas lacks. A node accepts only Kafka's
-      default value, and refuses any other.
+      The settings in the following table turn on features of Apache Kafka that Barnabas does not
+      have. A node accepts such a setting only with Kafka's default value, and refuses any other
+      value, so that you do not rely on a feature that is missing.
 
       | settings | reason |
       | --- | --- |
@@ -99,7 +122,9 @@ final class SettingsDocs {
 
   private static String ofKafkaAlone(KafkaOnly others) {
     StringBuilder tuning =
-        new StringBuilder("A node takes these settings, and they change nothing: ");
+        new StringBuilder(
+            "A node accepts the following settings of Apache Kafka, so that you can reuse a Kafka"
+                + " broker's file. These settings have no effect in Barnabas: ");
     StringBuilder reliedOn = new StringBuilder(RELIED_ON);
     others
         .namesBySection()

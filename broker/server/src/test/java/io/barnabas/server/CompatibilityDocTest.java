@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** The page about compatibility must match the versions that a node advertises. */
 class CompatibilityDocTest {
-  /** With {@code -Dtidy.rewrite=true} the page is rewritten and the test passes. */
-  private static final boolean REWRITE = Boolean.getBoolean("tidy.rewrite");
+  /** With {@code -Ddocs.rewrite=true} the page is rewritten and the test passes. */
+  private static final boolean REWRITE = Boolean.getBoolean("docs.rewrite");
 
   private static final Path PAGE = Path.of("../../docs/reference/compatibility.md");
 
@@ -34,7 +34,7 @@ class CompatibilityDocTest {
       Files.writeString(PAGE, page);
     }
     assertThat(PAGE)
-        .as("run this test with -Dtidy.rewrite=true to rewrite it")
+        .as("run this test with -Ddocs.rewrite=true to rewrite it")
         .content()
         .isEqualTo(page);
   }
@@ -65,12 +65,19 @@ class CompatibilityDocTest {
         """
         # Compatibility
 
-        Barnabas speaks the protocol of Apache Kafka 4.4.0. These are the APIs, and the versions of
-        each, that a node advertises to clients, beside those that a broker of Apache Kafka 4.4.0
-        does. What each version changed, and where the answers differ from Kafka's, is at the head
-        of the API's handler, in its feature's module under `broker/`.
+        This page lists the APIs of the Kafka protocol that a Barnabas node serves, and their
+        versions. Barnabas implements the protocol of Apache Kafka 4.4.0.
 
-        A test makes this page from what a running node answers; do not edit it.
+        Each row is one API. The column "Barnabas" has the lowest and the highest version that a
+        node advertises to its clients. The last column has the versions that a broker of Apache
+        Kafka 4.4.0 advertises. A client chooses the highest version that both sides support, so you
+        do not configure versions yourself.
+
+        Each API has a handler class in a module under `broker/` in the source code. The comment at
+        the top of that class says what each version of the API changed, and where the responses of
+        Barnabas differ from those of Kafka.
+
+        <!-- CompatibilityDocTest writes this page from the response of a running node. -->
 
         | Key | API | Barnabas | Apache Kafka 4.4.0 |
         | --: | --- | --- | --- |
