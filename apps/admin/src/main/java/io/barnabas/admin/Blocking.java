@@ -8,9 +8,15 @@ import java.util.concurrent.Future;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.NetworkException;
 
-/** Blocks the calling thread. */
+/**
+ * Helpers that block the calling thread, to wait for the futures of Kafka's admin client or to
+ * sleep.
+ */
 public final class Blocking {
-  /** How Kafka's admin client fails a request to all brokers if one is fenced meanwhile. */
+  /**
+   * The start of the message with which Kafka's admin client fails a request to all brokers if a
+   * broker is fenced during the request.
+   */
   private static final String BROKER_GONE = "Unexpected key set: [BrokerKey(";
 
   private Blocking() {}
@@ -36,7 +42,10 @@ public final class Blocking {
     }
   }
 
-  /** Waits for the response about one of the resources that a request named. */
+  /**
+   * Waits for the future that the map has for the resource, and returns its value or throws its
+   * failure.
+   */
   public static <K, T> T await(Map<K, KafkaFuture<T>> futures, K resource) {
     return await(Objects.requireNonNull(futures.get(resource)));
   }

@@ -15,11 +15,14 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Failures as sentences for people. */
+/** Turns exceptions into error messages for users. */
 public final class ErrorMessages {
   private ErrorMessages() {}
 
-  /** One sentence that describes the failure. It may quote a client, so it is escaped. */
+  /**
+   * Returns a sentence for the user that describes the failure. Control characters are escaped,
+   * because the sentence may quote text from a client.
+   */
   public static String of(Throwable failure) {
     return Printable.lines(describe(reason(failure)));
   }
@@ -43,7 +46,10 @@ public final class ErrorMessages {
     };
   }
 
-  /** Kafka's client says only that the handshake failed. */
+  /**
+   * Describes a failed TLS handshake by its root cause, because Kafka's client says only that the
+   * handshake failed.
+   */
   private static String failedHandshake(SslAuthenticationException failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
@@ -62,7 +68,10 @@ public final class ErrorMessages {
     return sentence("The TLS handshake failed: " + root.getMessage()) + advice;
   }
 
-  /** Kafka's name of the error. People search for that name. */
+  /**
+   * Returns Kafka's name of the error in parentheses, so that users can search for it, or an empty
+   * string for an unknown error.
+   */
   private static String code(ApiException failure) {
     Errors error = Errors.forException(failure);
     return error == Errors.UNKNOWN_SERVER_ERROR ? "" : " (" + error + ")";
@@ -82,7 +91,7 @@ public final class ErrorMessages {
         || failure.getClass() == KafkaException.class;
   }
 
-  /** The text on one line with a full stop at its end. */
+  /** Returns the text on a single line, ending with a full stop. */
   public static String sentence(String text) {
     String oneLine = text.strip().replaceAll("\\s*\\n\\s*", " ");
     return oneLine.endsWith(".") ? oneLine : oneLine + ".";

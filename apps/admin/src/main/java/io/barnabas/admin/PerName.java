@@ -47,7 +47,7 @@ public final class PerName {
     then.run();
     if (!failures.isEmpty()) {
       String lines = String.join("\n", failures);
-      // The advice about missing ACLs follows from the cause.
+      // The cause lets the caller add advice about missing ACLs.
       throw refusals.isEmpty()
           ? new AdminException(lines)
           : new AdminException(lines, refusals.getFirst());

@@ -26,9 +26,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Moves partitions through an admin client.
- *
- * @param admin the caller closes it
+ * Sends the requests for partition reassignments through Kafka's admin client. @param admin the
+ * admin client, which the caller closes
  */
 record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
   @Override
@@ -90,7 +89,9 @@ record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
   }
 
   /**
-   * Empty if the node does not respond. It may be down, and the move may still finish without it.
+   * Returns the size in bytes of each partition in a broker's DescribeLogDirs response. Returns
+   * empty if the request failed: the broker may be down, and the reassignment may still finish
+   * without it.
    */
   private static Optional<Map<TopicPartition, Long>> sizes(
       KafkaFuture<Map<String, LogDirDescription>> response) {

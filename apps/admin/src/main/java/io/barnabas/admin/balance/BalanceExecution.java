@@ -23,17 +23,23 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Carries out a plan in a cluster without a balancer, a few partitions at a time. For one use by
- * one thread.
+ * Executes a reassignment plan from this process, a few partitions at a time, for clusters that
+ * have no balancer. An instance is used once, by one thread.
  */
 final class BalanceExecution {
-  /** The copied bytes are reported after this many checks. */
+  /** The number of polls between two progress lines about the copied bytes. */
   private static final int LOOKS = 8;
 
-  /** A partition may lack a leader this long. A restart takes less. */
+  /**
+   * The number of polls (one minute) for which a move waits for its partition to get a leader. A
+   * broker's restart takes less time.
+   */
   private static final long PATIENT_LOOKS = 60_000 / ReassignmentClient.PAUSE_MS;
 
-  /** For so long a broker's metadata may not show a new partition or a completed reassignment. */
+  /**
+   * The number of polls (ten seconds) for which a broker's metadata may still lack a new partition
+   * or a completed reassignment.
+   */
   private static final long LAGGING_LOOKS = 10_000 / ReassignmentClient.PAUSE_MS;
 
   private final ReassignmentClient cluster;
@@ -48,26 +54,21 @@ final class BalanceExecution {
 
   private int done;
 
-  /**
-   * Prepares an execution.
-   *
-   * @param progress takes each line about the progress
-   */
+  /** Prepares an execution. @param progress receives each progress line */
   BalanceExecution(ReassignmentClient cluster, Throttle throttle, Consumer<String> progress) {
     this.cluster = cluster;
     this.throttle = throttle;
     this.progress = progress;
   }
 
-  /** The replicas that a partition has after its move. */
+  /** Returns the replicas that a partition will have once the reassignment completes. */
   static List<Integer> target(PartitionReassignment way) {
     return way.replicas().stream().filter(id -> !way.removingReplicas().contains(id)).toList();
   }
 
   /**
-   * Moves partitions through an admin client.
-   *
-   * @param bytesPerSecond the most that each node copies; 0 for no limit
+   * Creates an execution that sends its requests through an admin client. @param bytesPerSecond the
+   * replication throttle of each broker; 0 for no limit
    */
   static BalanceExecution of(Admin admin, long bytesPerSecond, Consumer<String> progress) {
     ReassignmentClient cluster = new AdminReassignmentClient(admin);
@@ -127,8 +128,8 @@ final class BalanceExecution {
   }
 
   /**
-   * Returns the other moves. Without a leader nothing is copied, and an unclean election would
-   * choose the new, empty replica.
+   * Moves the partitions that have a leader, and returns the moves of those that have none. Without
+   * a leader nothing is copied, and an unclean election would choose the new, empty replica.
    */
   private List<Move> moveThoseWithLeaders(List<Move> moves, int atOnce) {
     int of = done + moves.size();
@@ -148,7 +149,10 @@ final class BalanceExecution {
     return incomplete.isEmpty() && unknown.isEmpty();
   }
 
-  /** Returns the partitions that have a leader, and notes those that are unknown. */
+  /**
+   * Returns the partitions of these moves that have a leader, and records those that the cluster
+   * does not have as unknown.
+   */
   private Set<TopicPartition> findLed(List<Move> moves) {
     Set<TopicPartition> ids = moves.stream().map(Move::id).collect(Collectors.toSet());
     Map<TopicPartition, Assignment> now = awaitAssignments(ids);
@@ -159,7 +163,11 @@ final class BalanceExecution {
         .collect(Collectors.toSet());
   }
 
-  /** A partition that the responding broker does not know is deleted, or new. */
+  /**
+   * Returns the current assignments of the partitions. Retries for up to ten seconds while a
+   * partition is missing, because it may be too new for the responding broker's metadata rather
+   * than deleted.
+   */
   private Map<TopicPartition, Assignment> awaitAssignments(Set<TopicPartition> ids) {
     Map<TopicPartition, Assignment> found = new HashMap<>();
     for (int looks = 0; looks <= LAGGING_LOOKS && found.size() < ids.size(); looks++) {
@@ -195,7 +203,11 @@ final class BalanceExecution {
     return new Throttle.Copying(id, senders, way.addingReplicas());
   }
 
-  /** A cancelled reassignment leaves the controller's list too, so the replicas must tell. */
+  /**
+   * Waits until the reassignments have ended, and reports each that completed. A cancelled
+   * reassignment also disappears from the controller's list, so completion is checked against the
+   * partition's replicas.
+   */
   private void awaitEnd(List<Throttle.Copying> copies, int of) {
     List<Throttle.Copying> waiting = new ArrayList<>(copies);
     Map<TopicPartition, Integer> looksSinceEnd = new HashMap<>();
@@ -226,14 +238,18 @@ final class BalanceExecution {
     }
   }
 
-  /** Metadata from before a cancellation lists the new replicas, but not in the ISR. */
+  /**
+   * Returns whether the partition has its target replicas, with all new ones in the ISR. Stale
+   * metadata from before a cancellation lists the new replicas too, but not in the ISR.
+   */
   private boolean isComplete(Throttle.Copying copying, Assignment now) {
     return now.replicas().equals(Set.copyOf(incomplete.getOrDefault(copying.id(), List.of())))
         && now.isr().containsAll(copying.receivers());
   }
 
   /**
-   * Reports the copied bytes. A partition's largest replica shows how large a new replica will be.
+   * Prints a progress line with the bytes copied so far. The size of a partition's largest replica
+   * estimates the final size of a new replica.
    */
   private void tellCopied(List<Throttle.Copying> waiting) {
     Set<Integer> nodes = new TreeSet<>();
@@ -241,7 +257,7 @@ final class BalanceExecution {
     try {
       nodes.retainAll(cluster.unfencedBrokers());
     } catch (RetriableException e) {
-      // Ending here would leave the throttle behind.
+      // Throwing here would leave the replication throttle in place.
       progress.accept("The progress is unknown: the brokers could not be listed.");
       return;
     }

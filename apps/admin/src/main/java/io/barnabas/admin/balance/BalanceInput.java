@@ -30,9 +30,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * The input of a plan. Any client can ask the cluster for it.
- *
- * @param moving the partitions that are being moved, or have a move in the controller's queue
+ * The brokers, partitions and pending reassignments from which a balancing plan is computed. Any
+ * client can read them from the cluster. @param moving the partitions that are being moved, or have
+ * a move in the controller's queue
  */
 record BalanceInput(
     List<BalancePlan.Broker> brokers,
@@ -44,7 +44,10 @@ record BalanceInput(
     moving = Map.copyOf(moving);
   }
 
-  /** Reads a move's stages in their order, so that one that advances meanwhile is not missed. */
+  /**
+   * Reads the input of a plan from the cluster. Queued moves, running reassignments and assignments
+   * are read in that order, so that a move that advances meanwhile is not missed.
+   */
   static BalanceInput read(Admin admin, Reports reports) {
     DescribeClusterOptions all = new DescribeClusterOptions().includeFencedBrokers(true);
     Collection<Node> nodes = Blocking.await(admin.describeCluster(all).nodes());
@@ -75,7 +78,9 @@ record BalanceInput(
         nodes.stream().map(node -> broker(node, loads, closed)).toList(), partitions, moving);
   }
 
-  /** How many replicas a broker has, with those that are moving to it or away from it. */
+  /**
+   * Returns how many replicas a broker has, including those that are moving to it or away from it.
+   */
   long replicasOn(int broker) {
     return partitions.stream()
         .filter(each ->
@@ -84,7 +89,10 @@ record BalanceInput(
         .count();
   }
 
-  /** With the traffic of the partitions that may move. */
+  /**
+   * Returns a copy in which each movable partition has its estimated traffic, which is read from
+   * the cluster.
+   */
   BalanceInput withTraffic(Admin admin, Reports reports) {
     Map<TopicPartition, Long> traffic =
         PartitionTraffic.read(
@@ -119,7 +127,10 @@ record BalanceInput(
         removing);
   }
 
-  /** The running brokers that are to get no replicas. */
+  /**
+   * Returns the brokers that must get no new replicas: all their data directories are failed or
+   * cordoned, or they are in maintenance or being removed.
+   */
   private static Set<Integer> closed(
       Map<Integer, Map<String, LogDirDescription>> directories, Optional<BalancerView> balancer) {
     Set<Integer> closed = new HashSet<>();

@@ -12,20 +12,25 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The requests that hand moves to the active controller and follow them. */
 interface BalancerClient {
-  /** The time of one {@link #pause}. */
+  /** The duration of one {@link #pause} between two polls, in milliseconds. */
   long PAUSE_MS = 250;
 
   /**
-   * The balancer and some partitions, by the same metadata.
-   *
-   * @param watched without the partitions that are deleted
+   * The state of the balancer and of the watched partitions, both from the same version of the
+   * metadata. @param watched the state of each requested partition; deleted partitions are absent
    */
   record Look(BalancerView balancer, Map<TopicPartition, Watched> watched) {}
 
-  /** Returns the moves that the controller has refused, because their partitions have changed. */
+  /**
+   * Submits moves to the active controller's queue. Returns the partitions whose moves were refused
+   * because the partitions have changed since the plan.
+   */
   Set<TopicPartition> queue(Cause cause, List<Move> moves);
 
-  /** Empty if no broker responds, or only with older metadata than an earlier look had. */
+  /**
+   * Reads the state of the balancer and of these partitions. Returns empty if no broker responds,
+   * or if the responses have older metadata than an earlier call saw.
+   */
   Optional<Look> look(List<TopicPartition> partitions);
 
   void pause();

@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 
 /** An operator's requests to the balancer. Each returns the balancer's state afterwards. */
 public record BalancerControl(Reports reports) {
-  /** No move begins any more. Running moves go on. */
+  /** Pauses the balancer, so that it starts no new moves. Running moves continue. */
   public BalancerView pause() {
     return change(new BalancerRequest.Pause(), BalancerView::isPaused);
   }
@@ -23,7 +23,7 @@ public record BalancerControl(Reports reports) {
     return change(new BalancerRequest.Resume(), view -> !view.isPaused());
   }
 
-  /** Drops the queued moves, undoes the running ones, and pauses. */
+  /** Discards the queued moves, reverts the running ones, and pauses the balancer. */
   public BalancerView cancel() {
     return change(new BalancerRequest.Cancel(), view -> view.isPaused() && view.queued() == 0);
   }
@@ -43,7 +43,8 @@ public record BalancerControl(Reports reports) {
   }
 
   private BalancerView change(BalancerRequest request, Predicate<BalancerView> isShown) {
-    // An older controller would ignore the request, and report success.
+    // Fails if the cluster has no balancer. An older controller would ignore the request, and
+    // report success.
     BalancerView _ = state();
     var _ =
         new ControllerRequests(reports)

@@ -21,7 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Brokers that were emptied, and take no new replicas. They keep running. */
+/** The result of draining brokers: they have no replicas and are cordoned, but keep running. */
 public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
   private static final long PAUSE_MS = 500;
 
@@ -32,7 +32,10 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
   /** Whether brokers may be stopped for good, with a sentence for each reason why not. */
   public record Readiness(List<Integer> nodes, boolean isReady, List<String> reasons) {}
 
-  /** Cordons the brokers, and moves their replicas to others. May be repeated. */
+  /**
+   * Cordons the brokers, and moves their replicas to other brokers. It is safe to run again after
+   * an interruption.
+   */
   public static BrokerDrain run(MoveExecutor executor, List<Integer> ids) {
     Admin admin = executor.admin();
     BalanceInput before = executor.input();
@@ -46,12 +49,18 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
     return new BrokerDrain(ids, moved);
   }
 
-  /** If too few brokers would remain, this refuses before anything has changed. */
+  /**
+   * Throws if too few brokers would remain to take over the replicas of broker {@code id}. It only
+   * plans, and changes nothing.
+   */
   static void requireSpareBrokers(BalanceInput input, int id, List<Integer> leaving) {
     var _ = planner(id, leaving).apply(input);
   }
 
-  /** Keeps new replicas off a broker, if it runs. */
+  /**
+   * Cordons all data directories of a broker, so that it gets no new replicas. Does nothing if the
+   * broker is not running.
+   */
   static void cordon(Admin admin, int id) {
     if (Brokers.runs(admin, id)) {
       ResourceSettings.ofNode(admin, ConfigResource.Type.BROKER, id)
@@ -75,8 +84,8 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
   }
 
   /**
-   * A broker's replicas in the newest metadata that a broker has, whatever the ACLs hide. It is 0
-   * for Apache Kafka, which has no such report.
+   * Returns how many replicas the newest metadata assigns to a broker, including those of topics
+   * that the ACLs hide from the user. Returns 0 for Apache Kafka, which has no such report.
    */
   private static long assigned(Reports reports, int id) {
     Responses<NodeReport> responses = reports.askAll(new NodeQuery());
@@ -123,7 +132,9 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
     return now -> new ReplicaPlan(now.brokers(), now.partitions()).without(id, leaving);
   }
 
-  /** Asks whether the brokers are drained. */
+  /**
+   * Checks whether the brokers are drained: each has no replicas, and is cordoned if it is running.
+   */
   public static Readiness check(Admin admin, Reports reports, List<Integer> ids) {
     Map<Integer, Map<String, LogDirDescription>> running = Brokers.logDirs(admin);
     BalanceInput input = BalanceInput.read(admin, reports);

@@ -19,7 +19,10 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 public record BrokerRemoval(int node, int movedPartitions) {
   private static final long PAUSE_MS = 500;
 
-  /** For so long a broker's metadata may still show a replica that has moved. */
+  /**
+   * The number of polls for which a broker's stale metadata may still show a replica that has moved
+   * away.
+   */
   private static final long LAGGING_LOOKS = Brokers.METADATA_LAG_MS / PAUSE_MS;
 
   /**
@@ -71,7 +74,10 @@ public record BrokerRemoval(int node, int movedPartitions) {
     }
   }
 
-  /** A broker that is not cordoned gets its share of the partitions that are created meanwhile. */
+  /**
+   * Moves away the replicas that the broker has received since it was emptied, and returns how many
+   * partitions moved. A broker that is not cordoned still gets replicas of new partitions.
+   */
   private static int moveNewReplicas(MoveExecutor executor, int id, List<Integer> leaving) {
     int moved = 0;
     for (int rounds = 0; keepsReplicas(executor.admin(), id); rounds++) {
@@ -86,7 +92,11 @@ public record BrokerRemoval(int node, int movedPartitions) {
     return moved;
   }
 
-  /** A replica that one broker has shown is not gone because another lacks its partition. */
+  /**
+   * Returns whether the broker still has replicas after allowing for stale metadata. A replica
+   * counts as gone only when a response lists its partition without it, not when a response lacks
+   * the partition.
+   */
   private static boolean keepsReplicas(Admin admin, int id) {
     Set<TopicPartition> kept = new HashSet<>();
     for (int looks = 0; looks < LAGGING_LOOKS; looks++) {

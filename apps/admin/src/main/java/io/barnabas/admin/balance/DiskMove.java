@@ -41,7 +41,8 @@ public record DiskMove(int node, String target, Optional<String> source, List<St
       directories.keySet().retainAll(Set.of(source.get()));
     }
     directories.remove(target);
-    // Unfinished copies count, too. For them the request calls the move off.
+    // Unfinished copies in other directories count too. For them the request cancels the earlier
+    // move.
     Set<TopicPartition> named = PartitionChoice.read(admin, choices);
     return directories.values().stream()
         .flatMap(directory -> directory.replicaInfos().keySet().stream())

@@ -45,9 +45,9 @@ public final class LeaderElections {
       @Json.Inline TopicPartition id, String reason, @Json.OmitEmpty OptionalInt preferredLeader) {}
 
   /**
-   * The outcome of an unclean election. None is elected where a leader serves the partition.
-   *
-   * @param leader the elected node; empty if none was elected, or no broker reports which
+   * The outcome of an unclean election for one partition. No election takes place if the partition
+   * already has a serving leader. @param leader the elected node; empty if none was elected, or no
+   * broker reports which
    */
   public record Unclean(
       @Json.Inline TopicPartition id, boolean isElected, @Json.OmitEmpty OptionalInt leader) {}
@@ -63,10 +63,9 @@ public final class LeaderElections {
   }
 
   /**
-   * What {@link #unclean} would do now, by topic and partition.
-   *
-   * @throws RuntimeException as {@link Responses#orThrow}, if no broker gives a preview. Apache
-   *     Kafka and earlier releases give none
+   * Returns what an unclean election would do now in each partition, sorted by topic and partition,
+   * without electing. @throws RuntimeException if no broker gives a preview, as with Apache Kafka
+   * and earlier releases; see {@link Responses#orThrow}
    */
   public static List<ElectionPreviewReport.Partition> previewUnclean(
       Reports reports, Set<TopicPartition> partitions) {
@@ -83,10 +82,9 @@ public final class LeaderElections {
   }
 
   /**
-   * Lets replicas outside the ISR lead partitions that have no leader.
-   *
-   * @param done takes each partition that has a leader afterwards
-   * @throws AdminException at the end, with a line for each other partition
+   * Runs unclean elections, which let replicas outside the ISR lead partitions that have no leader.
+   * @param done receives the outcome of each partition that has a leader afterwards @throws
+   * AdminException at the end, with a line for each partition whose election failed
    */
   public static void unclean(
       Admin admin, Reports reports, Set<TopicPartition> partitions, Consumer<Unclean> done) {
@@ -113,8 +111,9 @@ public final class LeaderElections {
   }
 
   /**
-   * The leaders of a page of a topic's partitions, which the election's response does not name. All
-   * brokers are asked, because some may not know of the election yet.
+   * Returns the leaders of one page of a topic's partitions, starting at {@code first}, because the
+   * election's response does not name them. All brokers are asked, since some may not have the
+   * election in their metadata yet.
    */
   private static Map<TopicPartition, OptionalInt> leadersFrom(
       Reports reports, TopicPartition first) {
@@ -138,7 +137,10 @@ public final class LeaderElections {
     return leaders;
   }
 
-  /** The failures by topic and partition. An election that was not needed is none. */
+  /**
+   * Returns the failed elections, sorted by topic and partition. An election that was not needed
+   * does not count as failed.
+   */
   static Map<TopicPartition, Throwable> failures(Map<TopicPartition, Optional<Throwable>> results) {
     Map<TopicPartition, Throwable> failures = new TreeMap<>(PartitionOffsets.ORDER);
     results.forEach((id, failure) -> failure.ifPresent(reason -> failures.put(id, reason)));
@@ -146,7 +148,10 @@ public final class LeaderElections {
     return failures;
   }
 
-  /** The cluster's response does not name the preferred leaders. */
+  /**
+   * Describes why each preferred election failed. The preferred leaders are looked up, because the
+   * election's response does not name them.
+   */
   private static List<Refusal> explain(Admin admin, Map<TopicPartition, Throwable> failures) {
     List<String> names = failures.keySet().stream().map(TopicPartition::topic).distinct().toList();
     Map<String, KafkaFuture<TopicDescription>> topics =
@@ -163,7 +168,10 @@ public final class LeaderElections {
     return refusals;
   }
 
-  /** Empty if the cluster does not describe the partition. The election has happened anyway. */
+  /**
+   * Returns a refusal that names the partition's preferred leader and its state, or empty if the
+   * partition cannot be described. It does not throw, because the election has already taken place.
+   */
   private static Optional<Refusal> withNode(
       TopicPartition id,
       KafkaFuture<TopicDescription> topic,

@@ -16,23 +16,20 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Gets an operator's moves done: by the active controller, or by this process if the cluster has no
- * balancer.
- *
- * @param bytesPerSecond the most that each node copies; 0 for no limit
- * @param atOnce how many partitions move at a time
- * @param progress takes each line about the progress
+ * Executes the replica moves that an operator requests: through the active controller's queue, or
+ * from this process if the cluster has no balancer. @param bytesPerSecond the replication throttle
+ * of each broker; 0 for no limit @param atOnce how many partitions move at a time @param progress
+ * receives each progress line
  */
 public record MoveExecutor(
     Admin admin, Reports reports, long bytesPerSecond, int atOnce, Consumer<String> progress) {
-  /** The usual number of partitions that move at a time. */
+  /** The default number of partitions that move at a time. */
   public static final int AT_ONCE = 10;
 
   /**
-   * What a command wants.
-   *
-   * @param planner makes the moves that are left to do
-   * @param concerns selects the moves under way that the command waits for
+   * The replica moves that one command requests, in a form that can be planned again. @param
+   * planner computes the remaining moves from the cluster's current state @param concerns selects
+   * the moves under way that the command waits for
    */
   record Task(
       Cause cause,
@@ -50,7 +47,9 @@ public record MoveExecutor(
     return BalanceInput.read(admin, reports);
   }
 
-  /** Waits until the moves are made. */
+  /**
+   * Executes the task's moves, beginning with the given plan, and blocks until they have completed.
+   */
   void run(Task task, Round first) {
     if (BalancerView.read(reports, BalancerQuery.page(0, 0)).isEmpty()) {
       BalanceExecution.of(admin, bytesPerSecond, progress).move(first, task.concerns(), atOnce);

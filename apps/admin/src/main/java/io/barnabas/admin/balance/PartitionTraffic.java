@@ -26,16 +26,15 @@ import org.apache.kafka.common.errors.RetriableException;
 final class PartitionTraffic {
   private static final int WINDOW_SECONDS = 300;
 
-  /** The traffic of a quieter topic counts as none. */
+  /** A topic with less traffic than this, in and out together, is treated as idle. */
   private static final double LEAST_BYTES_PER_SECOND = 256 << 10;
 
   private PartitionTraffic() {}
 
   /**
-   * The bytes per second of those of the partitions that have traffic. Empty if a running broker
-   * gives no numbers, because it would look idle.
-   *
-   * @param led the partitions that have a leader
+   * Returns the estimated bytes per second of each partition that has traffic. Returns an empty map
+   * if a running broker reports no rates, because that broker would appear idle. @param led the
+   * partitions that have a leader
    */
   static Map<TopicPartition, Long> read(
       Admin admin, Reports reports, List<Integer> running, Collection<TopicPartition> led) {

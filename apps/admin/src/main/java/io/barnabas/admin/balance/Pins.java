@@ -19,9 +19,14 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 
-/** The partitions that operators have placed, and that the balancer leaves there. */
+/**
+ * Lists and changes pins. A pinned partition was placed by an operator, and the balancer leaves its
+ * replicas where they are.
+ */
 public record Pins(Admin admin, Reports reports) {
-  /** By name; those of one topic, or all. */
+  /**
+   * Returns the pinned partitions of one topic, or of all topics if none is given, sorted by name.
+   */
   public List<Pin> list(Optional<String> topic) {
     List<Pin> all = new ArrayList<>();
     while (true) {
@@ -45,9 +50,8 @@ public record Pins(Admin admin, Reports reports) {
   }
 
   /**
-   * Pins partitions where they are, or releases them.
-   *
-   * @return the pins that have come or gone
+   * Pins the selected partitions to their current brokers, or unpins them. @return the pins that
+   * were added or removed
    */
   public List<Pin> change(BalancerRequest.Pins request) {
     List<Pin> before = selected(request);

@@ -29,13 +29,19 @@ import org.apache.kafka.common.TopicPartition;
 final class QueuedExecution {
   static final int MOST_ROUNDS = 5;
 
-  /** A stall, or the silence of all brokers, may last this long. A restart takes less. */
+  /**
+   * The number of polls (one minute) for which a stalled balancer, or no response from any broker,
+   * is tolerated. A restart takes less time.
+   */
   static final long PATIENT_LOOKS = 60_000 / BalancerClient.PAUSE_MS;
 
-  /** For so long the brokers' metadata may not show a move that the controller has queued. */
+  /**
+   * The number of polls for which the brokers' metadata may still lack a move that the controller
+   * has queued.
+   */
   private static final long LAGGING_LOOKS = Brokers.METADATA_LAG_MS / BalancerClient.PAUSE_MS;
 
-  /** The bytes that are left are reported after this many looks. */
+  /** The number of polls between two progress lines about the remaining bytes. */
   private static final int LOOKS_PER_LINE = 8;
 
   private final BalancerClient balancer;
@@ -58,9 +64,9 @@ final class QueuedExecution {
   }
 
   /**
-   * Returns when the moves are made. Plans again if the controller has dropped some.
-   *
-   * @throws AdminException if the balancer is paused or stays stalled, or an operator has cancelled
+   * Queues the moves at the controller and blocks until they have completed. Plans again if the
+   * controller has dropped some. @throws AdminException if the balancer is paused or stays stalled,
+   * or an operator has cancelled a move
    */
   void run(Task task, Round first, Supplier<Round> planAgain) {
     Round round = first;
@@ -79,7 +85,10 @@ final class QueuedExecution {
     }
   }
 
-  /** A partition that is under way keeps its move, and gets its new one in the next round. */
+  /**
+   * Queues the moves of one plan at the controller. A partition that is already moving keeps that
+   * move, and gets its new move with the next plan.
+   */
   private void begin(Task task, Round round) {
     round
         .underWay()
@@ -168,7 +177,10 @@ final class QueuedExecution {
     unseen.remove(id);
   }
 
-  /** Running moves end although the balancer is paused, so only queued ones wait for a resume. */
+  /**
+   * Throws if moves are queued at a paused balancer, or if the balancer has been stalled for a
+   * minute. Running moves complete even during a pause, so they alone are no reason to fail.
+   */
   private void requireProgress(BalancerView view) {
     if (view.isPaused() && view.queued() > 0) {
       throw new AdminException(

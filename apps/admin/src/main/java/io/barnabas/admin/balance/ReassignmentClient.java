@@ -16,7 +16,10 @@ interface ReassignmentClient {
   /** A partition as one broker's metadata shows it, which may lag behind the controller's. */
   record Assignment(Set<Integer> replicas, Set<Integer> isr, boolean hasLeader) {}
 
-  /** Leaves out partitions that the responding broker does not know. */
+  /**
+   * Returns the replicas, ISR and leader state of the partitions. Partitions that are not in the
+   * responding broker's metadata are left out.
+   */
   Map<TopicPartition, Assignment> assignments(Set<TopicPartition> of);
 
   void move(Map<TopicPartition, List<Integer>> targets);
@@ -27,7 +30,10 @@ interface ReassignmentClient {
   /** Elects the preferred leaders. Returns the reason for each partition whose election failed. */
   Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of);
 
-  /** A request for any other broker's settings or sizes would wait until it times out. */
+  /**
+   * Returns the IDs of the unfenced brokers. A request for a fenced broker's settings or sizes
+   * would block until it times out.
+   */
   List<Integer> unfencedBrokers();
 
   void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes);

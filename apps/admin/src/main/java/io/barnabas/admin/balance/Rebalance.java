@@ -21,7 +21,10 @@ public record Rebalance(
     List<Load> nodes,
     List<Move> moves,
     @Json.Ignore MoveExecutor.Round planned) {
-  /** The load of a broker, now and after the moves. */
+  /**
+   * The numbers of replicas and preferred leaders on a broker. The components that end in {@code
+   * Then} are the numbers after the planned moves.
+   */
   public record Load(
       int node,
       @Json.Ignore Optional<String> rack,
@@ -38,7 +41,10 @@ public record Rebalance(
       long bytes,
       List<String> reasons) {}
 
-  /** Plans the moves of at most this many partitions. Changes nothing. */
+  /**
+   * Computes a balancing plan that moves at most {@code most} partitions, without changing the
+   * cluster.
+   */
   public static Rebalance plan(MoveExecutor executor, int most) {
     BalanceInput input = executor.input();
     BalancePlan plan = plan(executor, input, most);
@@ -71,12 +77,15 @@ public record Rebalance(
         most);
   }
 
-  /** The number of moves that had begun or were queued before. */
+  /** Returns the number of moves that were already running or queued when the plan was made. */
   public int underWay() {
     return planned.underWay().size();
   }
 
-  /** Executes the plan, and waits for its end. A new plan has the same limit of partitions. */
+  /**
+   * Executes the plan, and blocks until its moves have completed. If the moves must be planned
+   * again, at most {@code most} partitions are chosen.
+   */
   public Rebalance execute(MoveExecutor executor, int most) {
     executor.run(
         new MoveExecutor.Task(

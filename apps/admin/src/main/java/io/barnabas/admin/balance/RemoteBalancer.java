@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** The balancer of a real cluster. For use by one thread. */
 final class RemoteBalancer implements BalancerClient {
-  /** The refusals that a new plan avoids. */
+  /** The errors which mean that the plan is outdated, so that planning again avoids them. */
   private static final Set<Errors> OUTDATED =
       EnumSet.of(Errors.REASSIGNMENT_IN_PROGRESS, Errors.UNKNOWN_TOPIC_OR_PARTITION);
 
@@ -62,7 +62,10 @@ final class RemoteBalancer implements BalancerClient {
     return refused;
   }
 
-  /** Moves begin in the order of the request, so a topic may be named several times. */
+  /**
+   * Builds the request that queues the moves. Moves start in the order of the request, so a topic
+   * may appear several times.
+   */
   private AlterPartitionReassignmentsRequestData request(Cause cause, List<Move> moves) {
     AlterPartitionReassignmentsRequestData request = new AlterPartitionReassignmentsRequestData();
     List<ReassignableTopic> topics = request.topics();

@@ -32,11 +32,17 @@ public sealed interface ReplicaMove {
       @Json.OmitEmpty Optional<BalancerView.Move> balancer)
       implements ReplicaMove {}
 
-  /** A move to another data directory of the same broker. Its lag counts records. */
+  /**
+   * A move of a replica to another data directory of the same broker. @param lag the number of
+   * records that the new copy still lacks
+   */
   record ToDisk(@Json.Inline TopicPartition id, int node, String directory, long lag)
       implements ReplicaMove {}
 
-  /** All moves, by topic and partition. */
+  /**
+   * Returns all running and queued moves, between brokers and between data directories, sorted by
+   * topic and partition.
+   */
   static List<ReplicaMove> list(Admin admin, List<BalancerView.Move> managed) {
     Map<TopicPartition, ReplicaMove> toNodes = new HashMap<>();
     Blocking.await(admin.listPartitionReassignments().reassignments())

@@ -11,9 +11,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** The plans for one broker or one topic. They also change partitions that are moving. */
+/**
+ * Plans the moves that empty one broker or change one topic's replication factor. The plans also
+ * cover partitions that are already moving.
+ */
 record ReplicaPlan(List<Broker> brokers, List<Partition> partitions) {
-  /** Fewer replicas are no remedy: at min.insync.replicas, each restart would stop the writes. */
+  /**
+   * The advice for an operator whose broker cannot be emptied. It does not suggest fewer replicas:
+   * with only min.insync.replicas replicas, each restart would stop the writes.
+   */
   private static final String INSTEAD =
       " To stop a broker only for a while, use 'barnabas cluster maintenance'. To replace a lost"
           + " one, start a node with the same settings and an empty directory.";

@@ -14,7 +14,10 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Limits how fast moving partitions are copied, by the settings that Kafka's tools use too. */
+/**
+ * Sets and removes the replication throttle of moving partitions, through the same settings that
+ * Kafka's tools use.
+ */
 final class Throttle {
   static final List<String> RATES =
       List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
@@ -27,9 +30,8 @@ final class Throttle {
   private final Set<String> topics = new TreeSet<>();
 
   /**
-   * A throttle that is not set yet.
-   *
-   * @param bytesPerSecond for each node; 0 for no limit
+   * Creates a throttle without setting anything in the cluster yet. @param bytesPerSecond the limit
+   * for each broker; 0 for no limit
    */
   Throttle(ReassignmentClient cluster, long bytesPerSecond) {
     this.cluster = cluster;
@@ -37,10 +39,8 @@ final class Throttle {
   }
 
   /**
-   * The brokers that copy a partition.
-   *
-   * @param senders the brokers that have it
-   * @param receivers the brokers that get it
+   * The brokers that take part in copying a partition. @param senders the brokers that already have
+   * a replica @param receivers the brokers that get a new replica
    */
   record Copying(TopicPartition id, List<Integer> senders, List<Integer> receivers) {
     Copying {
@@ -53,7 +53,10 @@ final class Throttle {
     }
   }
 
-  /** Adds these copies to the throttle. */
+  /**
+   * Throttles these copies, by setting the throttled replicas of their topics and the rates of
+   * their brokers. Does nothing if there is no limit.
+   */
   void add(Collection<Copying> copies) {
     if (bytesPerSecond == 0) {
       return;
@@ -87,7 +90,10 @@ final class Throttle {
     brokers.addAll(copying.brokers());
   }
 
-  /** One operation for all copies, because a request may name a setting only once. */
+  /**
+   * Returns one APPEND operation with the {@code partition:broker} entries of all copies, because a
+   * request may name a setting only once.
+   */
   private static AlterConfigOp append(
       String setting, List<Copying> copies, Function<Copying, List<Integer>> replicas) {
     String entries =

@@ -15,12 +15,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
 
 /**
- * What is lost with a group, as far as the user may describe its topics.
- *
- * @param topics those in which it has offsets
- * @param partitions those in which it has an offset
- * @param pendingDeadLetters those of a share group that are not written yet, and never will be
- * @param state changes with the group's offsets
+ * A preview of what deleting a group would lose, limited to the topics that the user may describe.
+ * @param topics the topics in which the group has committed offsets @param partitions the number of
+ * partitions with a committed offset @param pendingDeadLetters a share group's dead letters that
+ * are not written yet, and never will be @param state a hash of the committed offsets, by which the
+ * confirmation detects changes
  */
 public record GroupDeletion(
     String group,
@@ -31,9 +30,8 @@ public record GroupDeletion(
     long pendingDeadLetters,
     String state) {
   /**
-   * Deletes nothing.
-   *
-   * @throws AdminException if the group is missing, or has members
+   * Previews the deletion of a group, without deleting anything. @throws AdminException if the
+   * group is missing, or has members
    */
   public static GroupDeletion plan(Admin admin, NodeClient client, Reports reports, String name) {
     GroupView group = GroupView.read(admin, client, reports, name);
@@ -58,9 +56,8 @@ public record GroupDeletion(
   }
 
   /**
-   * Deletes the group of a plan.
-   *
-   * @throws AdminException as {@link #plan}, or if the group has other offsets now
+   * Deletes a group whose deletion was previewed. @throws AdminException if the group is missing or
+   * has members, or its offsets have changed since the preview
    */
   public static void confirm(
       Admin admin, NodeClient client, Reports reports, String name, String state) {

@@ -27,10 +27,9 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class LossAcceptance {
   /**
-   * What was accepted.
-   *
-   * @param unlisted the number of further losses that were accepted
-   * @param missing the nodes that may still report a loss in these partitions
+   * The result of accepting record losses. @param unlisted the number of accepted losses beyond
+   * those listed @param missing the nodes that did not confirm, and may still report a loss in
+   * these partitions
    */
   public record Outcome(
       List<RecordLosses.OnNode> accepted, long unlisted, List<MissingNode> missing) {}
@@ -47,9 +46,8 @@ public final class LossAcceptance {
   }
 
   /**
-   * Asks the brokers for their losses, and changes nothing.
-   *
-   * @throws RuntimeException as {@link Responses#orThrow}, if no broker tells its losses
+   * Asks the brokers for their record losses in these partitions, and changes nothing. @throws
+   * RuntimeException if no broker reports its losses; see {@link Responses#orThrow}
    */
   public static LossAcceptance preview(Reports reports, Collection<TopicPartition> partitions) {
     LossAcceptance acceptance = new LossAcceptance(reports);
@@ -91,7 +89,10 @@ public final class LossAcceptance {
     return found.stream().map(Found::losses).reduce(RecordLosses.NONE, RecordLosses::plus);
   }
 
-  /** Goes on with the other nodes if one fails. */
+  /**
+   * Accepts the previewed record losses on each node. If a node fails, it is listed as missing and
+   * the other nodes are still asked.
+   */
   public Outcome accept() {
     RecordLosses accepted = RecordLosses.NONE;
     for (Found each : found) {

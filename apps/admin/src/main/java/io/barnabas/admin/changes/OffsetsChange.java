@@ -20,11 +20,9 @@ import org.apache.kafka.common.Uuid;
 /** A reset of a group's offsets. */
 public record OffsetsChange(String group, List<Move> partitions) {
   /**
-   * The old and the new offset in a partition.
-   *
-   * @param skipped the offsets that the group will never read. Without a committed offset, they
-   *     count from the log's start
-   * @param repeated the offsets that it will read again
+   * The old and the new committed offset in one partition. @param then the offset after the reset
+   * @param skipped how many offsets the group will never read. Without a committed offset, they
+   * count from the log start offset @param repeated how many offsets the group will read again
    */
   public record Move(
       String topic,
@@ -37,8 +35,9 @@ public record OffsetsChange(String group, List<Move> partitions) {
       long repeated) {}
 
   /**
-   * Commits nothing. The arguments are those of {@link GroupReset#plan}. Without choices, a reset
-   * to a place covers all partitions of the group's topics. A shift needs a committed offset.
+   * Previews a reset of a group's offsets, without committing; see {@link GroupReset#plan}. If no
+   * partitions are chosen, a reset to a position covers all partitions of the group's topics, while
+   * a shift covers only those with a committed offset.
    */
   public static OffsetsChange plan(
       Admin admin, String group, List<String> choices, OffsetReset reset) {
@@ -78,9 +77,8 @@ public record OffsetsChange(String group, List<Move> partitions) {
   }
 
   /**
-   * Commits the planned offsets.
-   *
-   * @throws AdminException if a topic was recreated, or the group has members or other offsets
+   * Commits the previewed offsets. @throws AdminException if a topic was recreated, or the group
+   * has members, or its offsets have changed since the preview
    */
   public void confirm(Admin admin) {
     if (partitions.isEmpty() || partitions.stream().anyMatch(move -> move.then() < 0)) {

@@ -25,13 +25,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A redrive in steps that fit a request to the console, in a node's heap.
- *
- * @param topicId of the dead letter topic
- * @param ranges what is still to send: after a preview all that it has counted, and after a step
- *     what that had no time for
- * @param uncounted the offsets of the dead letter topic that a preview had no time for
- * @param redrive what the preview has counted, or the step has sent
+ * A redrive of dead letters, divided into steps that each fit the time and heap of one request to
+ * the console. @param topicId the ID of the dead letter topic @param ranges the offsets still to
+ * send: after a preview all that it counted, and after a step those that it had no time for @param
+ * uncounted the number of offsets of the dead letter topic that a preview had no time for @param
+ * redrive what the preview has counted, or the step has sent
  */
 public record QueueRedrive(
     String group,
@@ -40,20 +38,24 @@ public record QueueRedrive(
     List<Range> ranges,
     long uncounted,
     Redrive redrive) {
-  /** A response, a codec's block, three records with their headers, and the producer's batch. */
+  /**
+   * The number of buffers that share a step's memory: a fetch response, a codec's block, three
+   * records with their headers, and the producer's batch.
+   */
   private static final int BUFFERS = 8;
 
-  /** A batch of the default {@code max.message.bytes} always fits. */
+  /**
+   * The smallest buffer size, chosen so that a batch of the default {@code max.message.bytes}
+   * always fits.
+   */
   private static final int MIN_BUFFER_BYTES = (1 << 20) + (256 << 10);
 
   private static final int MAX_BUFFER_BYTES = 16 << 20;
   private static final String LIMIT_MS = "10000";
 
   /**
-   * What one step may use.
-   *
-   * @param properties as for a producer
-   * @param isOver whether the step's time is up
+   * The clients, memory and time that one step of a redrive may use. @param properties the
+   * producer's configuration @param isOver whether the step's time is up
    */
   public record Means(
       Admin admin, Properties properties, long memoryBytes, BooleanSupplier isOver) {
@@ -63,10 +65,9 @@ public record QueueRedrive(
   }
 
   /**
-   * Sends nothing.
-   *
-   * @param compacted whether records may go to compacted topics
-   * @param trusted source topics whose dead letters are sent even if they could be forged
+   * Previews a redrive by counting the dead letters, without sending any. @param compacted whether
+   * records may go to compacted topics @param trusted source topics whose dead letters are sent
+   * even if they could be forged
    */
   public static QueueRedrive plan(
       Means means, String group, boolean compacted, List<String> trusted) {
@@ -77,9 +78,9 @@ public record QueueRedrive(
   }
 
   /**
-   * Sends the dead letters in the ranges of a plan, or of the last step, until the time is up.
-   *
-   * @throws AdminException if another redrive has run, or the dead letter topic is another
+   * Sends the dead letters in the ranges that a preview or the previous step returned, until the
+   * time is up. @throws AdminException if another redrive has run meanwhile, or the dead letter
+   * topic's ID has changed
    */
   public static QueueRedrive confirm(
       Means means,
@@ -126,7 +127,10 @@ public record QueueRedrive(
     }
   }
 
-  /** A record may have fitted its topic only in compressed form. */
+  /**
+   * Creates the producer for a redrive. It compresses, because a record may have fitted its topic's
+   * size limit only in compressed form.
+   */
   private static Producer<byte[], byte[]> producer(Means means) {
     String maxBytes = Integer.toString(2 * means.bufferBytes());
     Properties all = new Properties();

@@ -13,15 +13,14 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The settings by which a topic loses records.
- *
- * @param maxAgeMs {@link #UNLIMITED} also if the cleanup policy does not delete
- * @param maxBytes of each partition, likewise
+ * The settings by which a topic deletes records. @param maxAgeMs the retention time; {@link
+ * #UNLIMITED} if there is none or the cleanup policy does not delete @param maxBytes the retention
+ * size of each partition, unlimited in the same cases
  */
 record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiered) {
   private static final long UNLIMITED = Long.MAX_VALUE;
 
-  /** From validated settings. */
+  /** Reads the retention from a topic's settings, which must already be validated. */
   static Retention of(Map<String, String> settings) {
     String policy = settings.getOrDefault("cleanup.policy", "");
     boolean deletes = policy.contains("delete");
@@ -37,7 +36,10 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
     return limit < 0 ? UNLIMITED : limit;
   }
 
-  /** Sentences on the records that this retention deletes, and an earlier one kept. */
+  /**
+   * Returns warnings about the records that this retention would delete and the retention {@code
+   * before} keeps. The list is empty if there are none.
+   */
   List<String> lossesSince(Retention before, Admin admin, Reports reports, TopicDescription topic) {
     boolean startsCompaction = compacts && !before.compacts;
     boolean endsTiering = before.isTiered && !isTiered;

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /** Finds values of a topic's settings that are valid, but stop writes or risk records. */
 public final class SettingWarnings {
-  /** Less than nearly every batch. */
+  /** A size limit below this many bytes causes a warning, since nearly every batch is larger. */
   private static final long TINY_BYTES = 1 << 10;
 
   private static final long SHORT_MS = 60_000;
@@ -18,10 +18,9 @@ public final class SettingWarnings {
   private SettingWarnings() {}
 
   /**
-   * A sentence for each such value.
-   *
-   * @param written values that the cluster has validated, as people write them
-   * @param replicas of the topic's partition with the fewest
+   * Returns a warning for each value that is valid but would stop writes or put records at risk.
+   * @param written values that the cluster has validated, as the user wrote them @param replicas
+   * the smallest number of replicas among the topic's partitions
    */
   public static List<String> of(Map<String, String> written, int replicas) {
     List<String> warnings = new ArrayList<>(ResourceSettings.retentionWarnings(written));

@@ -32,9 +32,8 @@ public record SettingsChange(
   public record Change(String setting, String before, String after, boolean isUnset) {}
 
   /**
-   * Has the cluster validate the change. Changes nothing.
-   *
-   * @param set values as people write them, such as 7d
+   * Previews a change of a topic's settings: the cluster validates it, but nothing is changed.
+   * @param set the new values as the user wrote them, such as 7d
    */
   public static SettingsChange plan(
       Admin admin, Reports reports, String name, Map<String, String> set, List<String> unset) {

@@ -20,7 +20,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/** The offsets of a topic's partitions, as far as their leaders respond. */
+/**
+ * The log start and end offsets of a topic's partitions, used to estimate what a change would
+ * delete. Partitions whose leader does not respond have no offsets.
+ */
 record TopicContent(
     String topic,
     Set<TopicPartition> partitions,
@@ -34,29 +37,41 @@ record TopicContent(
     return new TopicContent(topic.name(), all, bounds.starts(), bounds.ends());
   }
 
-  /** The partitions that the counts leave out. */
+  /**
+   * Returns the number of partitions whose offsets could not be read, and which the counts
+   * therefore leave out.
+   */
   int unknownPartitions() {
     return partitions.size() - starts.size();
   }
 
-  /** At least the number of records: compaction and transaction markers make it greater. */
+  /**
+   * Returns the number of offsets in the topic. It is an upper bound on the records, because of
+   * compaction and transaction markers.
+   */
   long offsets() {
     return offsetsBefore(Map.of());
   }
 
-  /** The offsets up to the first record at or after a time. */
+  /**
+   * Returns the number of offsets, over all partitions, before the first record with a timestamp of
+   * {@code timeMs} or later.
+   */
   long offsetsOlderThan(Admin admin, long timeMs) {
     return offsetsBefore(
         LedPartitions.find(admin, starts.keySet()).offsets(OffsetSpec.forTimestamp(timeMs)));
   }
 
-  /** The offsets that are only in the object store. */
+  /** Returns the number of offsets whose records are only in the object store. */
   long offsetsOffDisk(Admin admin) {
     return offsetsBefore(
         LedPartitions.find(admin, starts.keySet()).offsets(OffsetSpec.earliestLocal()));
   }
 
-  /** A limit that is missing or negative stands for the partition's end. */
+  /**
+   * Sums the number of offsets between each partition's log start offset and its limit. A missing
+   * or negative limit means the partition's end offset.
+   */
   private long offsetsBefore(Map<TopicPartition, Long> limits) {
     long offsets = 0;
     for (Map.Entry<TopicPartition, Long> start : starts.entrySet()) {

@@ -31,16 +31,13 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * What is lost with a topic.
- *
- * @param offsets at least the number of records
- * @param unknownPartitions those without a leader, which the offsets leave out
- * @param bytes of one replica of each partition, with its part in the object store; empty without
- *     Describe on the cluster, or if that part is not known
- * @param groups the first of the visible groups that have committed offsets for the topic or are
- *     assigned to it
- * @param groupCount all of them
- * @param mayHaveMoreGroups whether a coordinator did not respond
+ * A preview of what deleting a topic would lose. @param offsets an upper bound on the number of
+ * records @param unknownPartitions the number of partitions without a leader, which the offsets
+ * leave out @param bytes the size of one replica of each partition, with its part in the object
+ * store; empty without Describe on the cluster, or if that part is not known @param groups the
+ * first of the visible groups that have committed offsets for the topic or are assigned to it
+ * @param groupCount the number of all such groups @param mayHaveMoreGroups whether a coordinator
+ * did not respond
  */
 public record TopicDeletion(
     String topic,
@@ -54,13 +51,14 @@ public record TopicDeletion(
     boolean mayHaveMoreGroups) {
   private static final int MAX_NAMED_GROUPS = 20;
 
-  /** Bounds the responses that are in memory together. */
+  /**
+   * The number of groups that are queried together, which bounds the memory for their responses.
+   */
   private static final int GROUPS_AT_ONCE = 100;
 
   /**
-   * Deletes nothing.
-   *
-   * @throws AdminException if the topic is missing or internal
+   * Previews the deletion of a topic, without deleting anything. @throws AdminException if the
+   * topic is missing or internal
    */
   public static TopicDeletion plan(Admin admin, Reports reports, String name) {
     TopicDescription topic = deletable(admin, name);
@@ -89,7 +87,10 @@ public record TopicDeletion(
         !isComplete);
   }
 
-  /** Returns whether all coordinators have responded. */
+  /**
+   * Adds to {@code readers} the consumer groups that have offsets or assignments in the topic.
+   * Returns whether all coordinators responded.
+   */
   private static boolean addReaders(
       Admin admin, String topic, List<GroupListing> groups, Set<String> readers) {
     ListConsumerGroupOffsetsResult committed =
@@ -130,7 +131,10 @@ public record TopicDeletion(
     return group.type().equals(Optional.of(GroupType.SHARE));
   }
 
-  /** Returns whether all coordinators have responded. */
+  /**
+   * Adds to {@code readers} the share groups that have offsets in the topic. Returns whether all
+   * coordinators responded.
+   */
   private static boolean addShareGroups(
       Admin admin, String topic, List<GroupListing> groups, Set<String> readers) {
     List<String> ids =
@@ -143,7 +147,7 @@ public record TopicDeletion(
           readers.add(id);
         }
       } catch (ApiException e) {
-        // A hidden group does not count.
+        // A group that the ACLs hide does not make the list incomplete.
         isComplete &= e instanceof GroupAuthorizationException;
       }
     }
@@ -157,9 +161,8 @@ public record TopicDeletion(
   }
 
   /**
-   * Deletes the topic of a plan by its id, so never a successor with the same name.
-   *
-   * @throws AdminException if the topic is missing, internal or recreated
+   * Deletes the previewed topic by its ID, so that a newer topic with the same name is never
+   * deleted. @throws AdminException if the topic is missing, internal or recreated
    */
   public static void confirm(Admin admin, String name, Uuid id) {
     Topics.requireSame(deletable(admin, name), id);

@@ -16,19 +16,20 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * A deletion of the oldest records of a topic.
- *
- * @param offsets at least the number of records that are deleted
+ * A preview of deleting the oldest records of a topic. @param offsets an upper bound on the number
+ * of records that are deleted
  */
 public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partitions) {
-  /** The log start offset of a partition now and then, and its end. */
+  /**
+   * The offsets of one partition in a trim: the log start offset now ({@code start}) and afterwards
+   * ({@code then}), and the end offset.
+   */
   public record Cut(int partition, long start, long then, long end) {}
 
   /**
-   * Deletes nothing.
-   *
-   * @param partitions empty for all
-   * @throws AdminException if the topic is missing, internal or only compacted
+   * Previews the deletion of the records before a position, without deleting anything. @param
+   * partitions empty for all @throws AdminException if the topic is missing, internal or only
+   * compacted
    */
   public static TopicTrim plan(
       Admin admin, String name, List<Integer> partitions, LogPosition before) {
@@ -46,9 +47,9 @@ public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partition
   }
 
   /**
-   * Deletes the records before the offsets of a plan, so none that have arrived since.
-   *
-   * @throws AdminException as {@link #plan}, or if the topic was recreated
+   * Deletes the records before the previewed offsets, so that records which have arrived since the
+   * preview are kept. @throws AdminException if the topic is missing, internal, only compacted or
+   * recreated
    */
   public static void confirm(Admin admin, String name, Uuid id, List<Cut> cuts) {
     // To a broker, the offset -1 means all records.
@@ -92,7 +93,8 @@ public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partition
               .value();
       return policy.contains("compact") && !policy.contains("delete");
     } catch (TopicAuthorizationException e) {
-      // A trim needs no DescribeConfigs. The leaders refuse it then.
+      // A trim does not require DescribeConfigs. If the topic is only compacted, its leaders refuse
+      // the trim.
       return false;
     }
   }

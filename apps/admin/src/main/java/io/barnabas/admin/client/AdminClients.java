@@ -30,15 +30,18 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * Kafka's own client fails all pending calls then, also those that any other broker could serve.
  */
 public final class AdminClients {
-  /** As in Kafka's admin client, each call has its own time limit instead. */
+  /**
+   * The network client's request timeout. It is very long, as in Kafka's admin client, because each
+   * call has its own time limit.
+   */
   private static final int REQUEST_LIMIT_MS = (int) TimeUnit.HOURS.toMillis(1);
 
   private AdminClients() {}
 
   /**
-   * A client whose calls fail with a handshake's error only if no broker is left to try.
-   *
-   * @param onFailedHandshake is called on the client's thread, each time a handshake fails
+   * Creates an admin client whose calls fail with a TLS or SASL error only if no other broker is
+   * left to try. @param onFailedHandshake is called on the client's thread, each time a handshake
+   * fails
    */
   public static Admin create(
       Properties properties, BiConsumer<Node, AuthenticationException> onFailedHandshake) {
@@ -69,7 +72,10 @@ public final class AdminClients {
     return assemble(config, metadata, client);
   }
 
-  /** Kafka's only factory that takes these parts is package-private. */
+  /**
+   * Creates a {@code KafkaAdminClient} from these parts by reflection, because Kafka's only factory
+   * for them is package-private.
+   */
   private static Admin assemble(
       AdminClientConfig config, AdminMetadataManager metadata, KafkaClient client) {
     try {
@@ -89,11 +95,17 @@ public final class AdminClients {
     }
   }
 
-  /** After its creation, only the admin client's thread uses it. */
+  /**
+   * A metadata manager that passes an authentication failure on only after the connections to all
+   * brokers have failed. After its creation, only the admin client's thread uses it.
+   */
   private static final class TolerantMetadata extends AdminMetadataManager {
     private final BiConsumer<Node, AuthenticationException> onFailedHandshake;
 
-    /** The connections that have failed, for any reason, since the last metadata response. */
+    /**
+     * The IDs of the nodes whose connections have failed, for any reason, since the last metadata
+     * response.
+     */
     private final Set<String> failedIds = new HashSet<>();
 
     private Optional<AuthenticationException> lastFailure = Optional.empty();

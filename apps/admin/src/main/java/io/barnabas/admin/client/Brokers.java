@@ -13,9 +13,9 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.Node;
 
-/** Looks up the brokers that a user has named. */
+/** Looks up brokers and their data directories through an admin client. */
 public final class Brokers {
-  /** For so long a command allows for a broker whose metadata does not show a change yet. */
+  /** How long a command waits for a broker's metadata to show a recent change. */
   public static final long METADATA_LAG_MS = 5_000;
 
   private Brokers() {}
@@ -40,7 +40,7 @@ public final class Brokers {
     return find(admin, id).filter(each -> !each.isFenced()).isPresent();
   }
 
-  /** Refuses with a sentence unless the broker runs. */
+  /** Throws an {@link AdminException} unless the broker is registered and unfenced. */
   public static void requireRunning(Admin admin, int id) {
     Node broker =
         find(admin, id)

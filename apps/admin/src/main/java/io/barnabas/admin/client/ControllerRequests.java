@@ -17,19 +17,28 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsResponse;
 
-/** Sends operators' requests to the balancer and to mirrors, which share one of Kafka's APIs. */
+/**
+ * Sends operators' requests about the balancer and about mirrors to the active controller. Both
+ * kinds travel in Kafka's AlterPartitionReassignments API.
+ */
 public record ControllerRequests(Reports reports) {
   private static final int DECISION_LIMIT_MS = 4_000;
   private static final int RESPONSE_LIMIT_MS = 5_000;
   private static final long PAUSE_MS = 100;
 
-  /** Long enough for the election of a new active controller. */
+  /**
+   * How long a request is retried, or its effect awaited. It is long enough for the election of a
+   * new active controller.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private static final Set<Errors> PASSING =
       EnumSet.of(Errors.NOT_CONTROLLER, Errors.REQUEST_TIMED_OUT);
 
-  /** Sends a request until an active controller has decided it. Repeating one does no harm. */
+  /**
+   * Sends a request, and retries for up to 20 seconds until an active controller has accepted or
+   * refused it. The requests are idempotent.
+   */
   public AlterPartitionReassignmentsResponseData send(
       AlterPartitionReassignmentsRequestData request) {
     var builder =
@@ -55,7 +64,10 @@ public record ControllerRequests(Reports reports) {
         "No active controller has confirmed the request. See 'barnabas cluster status'.");
   }
 
-  /** Reads the brokers' state until it shows the effect of an accepted request. */
+  /**
+   * Polls the state until it shows the effect of an accepted request, and returns that state.
+   * Throws after 20 seconds.
+   */
   public static <T> T awaitEffect(Supplier<T> state, Predicate<T> isShown) {
     long began = Times.nanos();
     for (T now = state.get(); ; now = state.get()) {

@@ -12,11 +12,15 @@ import java.util.function.LongSupplier;
  */
 public final class Deadline {
   /**
-   * Counts from the start of the process. It leaves time for one more short wait and the output.
+   * The usual deadline of a command, counted from the start of the process. It leaves time for one
+   * more short wait and for the output.
    */
   static final int LIMIT_MS = 1_400;
 
-  /** A wait that begins near the deadline or after it still lasts this long. */
+  /**
+   * The minimum duration of a wait for a node, even if the wait begins near the deadline or after
+   * it.
+   */
   static final int SHORTEST_WAIT_MS = 400;
 
   static final int LONGEST_WAIT_MS = 5_000;
@@ -24,7 +28,10 @@ public final class Deadline {
   /** On an idle machine the process reaches its command within this time. */
   private static final int USUAL_START_MS = 600;
 
-  /** Each further millisecond of the start moves the deadline by this many milliseconds. */
+  /**
+   * For each millisecond that the process needs beyond its usual startup time, the deadline moves
+   * this many milliseconds later.
+   */
   private static final int SLOW_START_FACTOR = 4;
 
   private final LongSupplier uptimeMs;
@@ -32,7 +39,10 @@ public final class Deadline {
   private final long endMs;
   private long waitBeganMs;
 
-  /** The time of all waits that ran out. It says nothing about the speed of the machine. */
+  /**
+   * The total duration of the waits that timed out. It is excluded when the machine's slowness is
+   * estimated.
+   */
   private long lostMs;
 
   /**
@@ -56,8 +66,9 @@ public final class Deadline {
   }
 
   /**
-   * Begins a wait, and returns how long it may last in milliseconds. It may always last as long as
-   * the command has so far waited for a processor and for responses that came.
+   * Begins a wait for a node, and returns its timeout in milliseconds. That is the time until the
+   * deadline or, if longer, the time that the command has so far spent waiting for a processor and
+   * for responses that arrived, within fixed bounds.
    */
   public int beginWait() {
     waitBeganMs = uptimeMs.getAsLong();
@@ -65,7 +76,7 @@ public final class Deadline {
     return Math.clamp(Math.max(endMs - waitBeganMs, delayedMs), SHORTEST_WAIT_MS, LONGEST_WAIT_MS);
   }
 
-  /** Notes that the last wait has ended without its response. */
+  /** Records that the most recent wait has timed out without a response. */
   public void waitRanOut() {
     lostMs += uptimeMs.getAsLong() - waitBeganMs;
   }

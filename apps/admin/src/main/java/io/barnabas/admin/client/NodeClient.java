@@ -40,7 +40,10 @@ public final class NodeClient implements Closeable {
   private static final int REQUEST_LIMIT_MS = 5_000;
   private static final int CONNECT_LIMIT_MS = 2_000;
 
-  /** The longest wait of one poll. A poll that takes longer has worked, or lacked a processor. */
+  /**
+   * The timeout of one network poll. Time beyond it was spent computing or waiting for a processor,
+   * and does not count as waiting for a node.
+   */
   private static final int POLL_MS = 20;
 
   private final Time time = AdminWorld.current().time();
@@ -51,7 +54,7 @@ public final class NodeClient implements Closeable {
   /** The ids of the nodes that have sent at least one byte. */
   private final Set<String> heard = new HashSet<>();
 
-  /** The ids of the nodes for which a wait has run out. */
+  /** The IDs of the nodes for which a connection attempt or a request has timed out. */
   private final Set<String> late = new HashSet<>();
 
   /** By node id, why the last TLS handshake or authentication failed. */
@@ -60,19 +63,17 @@ public final class NodeClient implements Closeable {
   private long waitedNanos;
 
   /**
-   * A client without connections.
-   *
-   * @param properties as for an admin client
-   * @param asksForVersions whether the client first asks a node for its versions; if not, the node
-   *     must serve the newest
+   * Creates a client, which connects on first use. @param properties the configuration of an admin
+   * client @param asksForVersions whether the client first sends ApiVersions; if not, the node must
+   * support the newest version of each request
    */
   public NodeClient(Properties properties, boolean asksForVersions) {
     this(properties, asksForVersions, Integer.MAX_VALUE);
   }
 
   /**
-   * A client that takes no larger responses than this. It throws {@link ResponseTooLargeException}
-   * instead.
+   * Creates a client that throws {@link ResponseTooLargeException} for a response of more than
+   * {@code maxResponseBytes}.
    */
   public NodeClient(Properties properties, boolean asksForVersions, int maxResponseBytes) {
     responseLimit = new ResponseLimit(maxResponseBytes);
@@ -106,11 +107,10 @@ public final class NodeClient implements Closeable {
   }
 
   /**
-   * Connects to several nodes at the same time. A node that has sent a byte runs, so it gets five
-   * seconds for its handshake and authentication.
-   *
-   * @param silenceLimitMs how long to wait for a node's first byte
-   * @return the nodes that are ready for a request; for the others see {@link #failedHandshake}
+   * Connects to several nodes in parallel. A node that has sent a byte is known to run, and gets
+   * five seconds for its handshake and authentication. @param silenceLimitMs how long to wait for a
+   * node's first byte @return the nodes that are ready for a request; for the others see {@link
+   * #failedHandshake}
    */
   public List<Node> connect(Collection<Node> nodes, int silenceLimitMs) {
     List<Node> ready = new ArrayList<>();
@@ -157,14 +157,20 @@ public final class NodeClient implements Closeable {
     }
   }
 
-  /** Also forgets that an earlier connection failed. Returns the nodes. */
+  /**
+   * Starts to connect to the nodes, and clears their earlier handshake failures. Returns the nodes
+   * as a mutable set.
+   */
   private Set<Node> beginToConnect(Collection<Node> nodes) {
     nodes.forEach(node -> failedHandshakes.remove(node.idString()));
     nodes.forEach(node -> client.ready(node, time.milliseconds()));
     return new HashSet<>(nodes);
   }
 
-  /** How long the node's quota still forbids a request. */
+  /**
+   * Returns how many milliseconds this client must still wait, because of a quota, before it sends
+   * the node another request.
+   */
   int throttleDelayMs(Node node) {
     return Math.toIntExact(client.throttleDelayMs(node, time.milliseconds()));
   }
@@ -174,7 +180,10 @@ public final class NodeClient implements Closeable {
     return heard.contains(node.idString());
   }
 
-  /** Whether a wait for the node has run out, without a response and without a failure. */
+  /**
+   * Returns whether a connection attempt or a request to the node has ever timed out in this
+   * client.
+   */
   public boolean wasLate(Node node) {
     return late.contains(node.idString());
   }
@@ -185,12 +194,10 @@ public final class NodeClient implements Closeable {
   }
 
   /**
-   * Asks one node.
-   *
-   * @param limitMs how long the node may take to connect and to respond
-   * @throws SocketTimeoutException if the node does not respond in time
-   * @throws IOException if the connection fails
-   * @throws RuntimeException if the node does not serve the request, or does not trust this client
+   * Sends a request to one node, and waits for the response. @param limitMs how long the node may
+   * take to connect and to respond @throws SocketTimeoutException if the node does not respond in
+   * time @throws IOException if the connection fails @throws RuntimeException if the node does not
+   * support the request, or the authentication fails
    */
   public AbstractResponse ask(Node node, AbstractRequest.Builder<?> request, int limitMs)
       throws IOException {
@@ -207,9 +214,8 @@ public final class NodeClient implements Closeable {
   }
 
   /**
-   * Asks several nodes at the same time.
-   *
-   * @return the responses that came in time, by node id
+   * Sends a request to several nodes in parallel, and waits up to {@code limitMs} for the
+   * responses. @return the responses that came in time, by node id
    */
   public Map<Integer, AbstractResponse> askAll(
       Collection<Node> nodes, Supplier<AbstractRequest.Builder<?>> request, int limitMs) {
@@ -244,7 +250,10 @@ public final class NodeClient implements Closeable {
     return bodies;
   }
 
-  /** Polls once, counts the wait, and notes which of the nodes have sent bytes. */
+  /**
+   * Polls the network once, adds the elapsed time to the time waited, and records which of the
+   * nodes have sent bytes.
+   */
   private List<ClientResponse> poll(Collection<Node> nodes) {
     long beganNanos = time.nanoseconds();
     List<ClientResponse> responses = client.poll(POLL_MS, time.milliseconds());
@@ -263,8 +272,8 @@ public final class NodeClient implements Closeable {
   }
 
   /**
-   * Closes connections with pending requests. Responses come in order, so the next request would
-   * wait for them.
+   * Closes the connections to these nodes, which have pending requests. Responses arrive in order,
+   * so the next request would otherwise wait for the abandoned one.
    */
   private void forget(Set<String> stillWaiting) {
     stillWaiting.forEach(client::disconnect);

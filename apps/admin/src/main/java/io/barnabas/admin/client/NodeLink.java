@@ -17,20 +17,27 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 
 /**
- * The connections to one address, and what is known of its silence. A node must give a sign of life
- * quickly. After that it may take its time, so that a busy node is not called silent. Thread-safe.
+ * A pool of connections to one node's address, which tracks whether the node responds. A node must
+ * connect or answer ApiVersions within a short limit; the real request then gets a longer one, so
+ * that a busy node is not reported as silent. Thread-safe.
  */
 final class NodeLink implements AutoCloseable {
   private static final int RESPONSE_LIMIT_MS = 5_000;
   private static final int MAX_IDLE_CLIENTS = 4;
 
-  /** For this long a silent node is not asked again, so that a view waits for it only once. */
+  /**
+   * For this long after a node failed to respond, requests to it are skipped, so that one view
+   * waits for the node only once.
+   */
   private static final long SKIP_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
   private final Properties config;
   private final Node node;
 
-  /** Guarded by this, as are the other mutable fields. */
+  /**
+   * The connected clients that are not in use. Guarded by this object's monitor, as are the other
+   * mutable fields.
+   */
   private final Deque<NodeClient> idle = new ArrayDeque<>();
 
   private boolean isClosed;
@@ -48,23 +55,26 @@ final class NodeLink implements AutoCloseable {
     return lastHeardMs;
   }
 
-  /** Whether the last request got no response. */
+  /** Returns whether the last request to the node got no response, or failed in the handshake. */
   synchronized boolean wasSilent() {
     return silentAtNanos.isPresent() || failedHandshake;
   }
 
   /**
-   * Sends a request. It may be sent twice, so a repetition must do no harm.
-   *
-   * @param silenceLimitMs how long to wait for a sign of life
-   * @return empty if the node is silent
-   * @throws ApiException if the node does not serve the request, or does not trust this client
+   * Sends a request and waits for the response. The request may be sent twice, so it must be
+   * idempotent. @param silenceLimitMs how long to wait for the node's first reaction @return empty
+   * if the node does not respond @throws ApiException if the node does not support the request, or
+   * the authentication fails
    */
   Optional<AbstractResponse> send(AbstractRequest.Builder<?> request, int silenceLimitMs) {
     return send(request, silenceLimitMs, RESPONSE_LIMIT_MS);
   }
 
-  /** With a shorter limit than usual for the response, a late one does not make the node silent. */
+  /**
+   * Sends an idempotent request with its own response timeout, and returns empty if no response
+   * arrives in time. If the timeout is shorter than the default, missing it does not mark the node
+   * as silent.
+   */
   Optional<AbstractResponse> send(
       AbstractRequest.Builder<?> request, int silenceLimitMs, int responseLimitMs) {
     if (isSkipped()) {
@@ -144,7 +154,10 @@ final class NodeLink implements AutoCloseable {
     return !isClosed && idle.size() < MAX_IDLE_CLIENTS && idle.add(client);
   }
 
-  /** Requests under way end by themselves, and close their connections then. */
+  /**
+   * Closes the idle connections. Requests in progress finish normally, and close their connections
+   * afterwards.
+   */
   @Override
   public void close() {
     synchronized (this) {

@@ -12,16 +12,17 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The protocol at a port. Kafka's clients only report, after a while, that no response came. So the
- * port gets an ApiVersions request in its oldest form, and the response shows which kind of server
- * listens there.
+ * The kind of server that listens at a port. Kafka's clients would only time out at a wrong port,
+ * so the port is sent an ApiVersions request of version 0, and the response is classified.
  */
 public enum PortProtocol {
-  /** A broker. */
+  /** The port is a broker's listener for clients. */
   BROKER(""),
   /** The port takes connections, but does not respond in time. The node may be starting. */
   SILENT(""),
-  /** The port takes connections. It was not asked, because the clients are set to use TLS. */
+  /**
+   * The port accepts connections. It was not probed, because the clients are configured to use TLS.
+   */
   UNASKED(""),
   /** A controller of Apache Kafka. */
   CONTROLLER("this is a port for controllers; clients have another one, see listeners"),
@@ -31,17 +32,23 @@ public enum PortProtocol {
   TLS(
       "this port requires TLS: name a file with security.protocol=SSL or SASL_SSL in"
           + " --client-config"),
-  /** A web server. */
+  /** An HTTP server responds at the port. */
   HTTP("a web server responds there, such as a node's http.listener; see listeners"),
-  /** The connection ends at once. */
+  /** The server closes the connection without a response. */
   CLOSED("the server there closes the connection of a Kafka client"),
-  /** Anything else. */
+  /** The server responds in a protocol that is not recognized. */
   FOREIGN("the server there is not a broker");
 
-  /** A running node responds sooner. A starting node may stay silent for long. */
+  /**
+   * How long to wait for the response to the probe. A running node responds sooner, but a starting
+   * node may stay silent for long.
+   */
   private static final int RESPONSE_LIMIT_MS = 300;
 
-  /** An empty line in ASCII. A web server waits for one before it responds. */
+  /**
+   * The correlation ID of the probe. Its bytes are CR LF CR LF, the empty line that makes an HTTP
+   * server respond.
+   */
   private static final int CORRELATION_ID = 0x0d0a0d0a;
 
   private static final int HEAD_BYTES = 8;
@@ -56,17 +63,15 @@ public enum PortProtocol {
     this.problem = problem;
   }
 
-  /** Why no client can use it; empty if one can. */
+  /** Returns why a Kafka client cannot use a port of this kind, or an empty string if it can. */
   public String problem() {
     return problem;
   }
 
   /**
-   * Asks a port.
-   *
-   * @param speaksTls whether the clients use TLS; then this method only checks that the port is
-   *     open
-   * @throws IOException if there is no connection to the port
+   * Connects to an address, and finds out which kind of server listens there. @param speaksTls
+   * whether the clients use TLS; then this method only checks that the port is open @throws
+   * IOException if there is no connection to the port
    */
   public static PortProtocol at(InetSocketAddress address, int connectLimitMs, boolean speaksTls)
       throws IOException {
@@ -114,7 +119,10 @@ public enum PortProtocol {
     return request.array();
   }
 
-  /** Brokers serve Metadata, controllers do not. */
+  /**
+   * Reads the rest of an ApiVersions response, and tells a broker from a controller: only brokers
+   * support the Metadata API.
+   */
   private static PortProtocol served(InputStream in, int bytes) throws IOException {
     if (bytes < Short.BYTES + Integer.BYTES || bytes > MAX_RESPONSE_BYTES) {
       return FOREIGN;

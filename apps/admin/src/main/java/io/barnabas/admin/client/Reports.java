@@ -44,22 +44,28 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Sends queries to brokers, and names those that give no report. A silent broker holds a query up
- * for a second. Needs no active controller. Connects at the first query, and keeps no thread.
- * Thread-safe.
+ * Sends Barnabas's diagnostic queries to brokers, and returns their reports together with the
+ * brokers that gave none. A silent broker delays a query by one second, and no active controller is
+ * needed. Connects at the first query, and keeps no background thread. Thread-safe.
  */
 public final class Reports implements AutoCloseable {
   private static final int SILENCE_LIMIT_MS = 1_000;
 
-  /** A fenced broker is most likely down. It may also have a hung disk, and much to report. */
+  /**
+   * How long to wait for a fenced broker's first reaction. The wait is short because such a broker
+   * is most likely down, but it is still asked because it may be running with a hung disk.
+   */
   private static final int FENCED_SILENCE_LIMIT_MS = 300;
 
-  /** Without a first response there is nothing to show. */
+  /**
+   * How long to wait for the last bootstrap server. The wait is long, because nothing can be shown
+   * without a first response.
+   */
   private static final int BOOTSTRAP_SILENCE_LIMIT_MS = 5_000;
 
   private final Properties config;
 
-  /** By address. */
+  /** The connections to each node, by {@code host:port}. */
   private final Map<String, NodeLink> links = new ConcurrentHashMap<>();
 
   /** The brokers that the last response named. */
@@ -67,7 +73,7 @@ public final class Reports implements AutoCloseable {
 
   private volatile boolean isClosed;
 
-  /** Takes the properties of an admin client. */
+  /** Creates a client from the configuration of an admin client, without connecting yet. */
   public Reports(Properties config) {
     this.config = config;
   }
@@ -84,25 +90,31 @@ public final class Reports implements AutoCloseable {
     return known;
   }
 
-  /** Leaves out the fenced brokers, which neither lead nor coordinate anything. */
+  /**
+   * Returns the missing nodes without the fenced brokers, which neither lead nor coordinate
+   * anything.
+   */
   public List<MissingNode> unfenced(List<MissingNode> missing) {
     return missing.stream().filter(it -> find(it.node()).filter(Node::isFenced).isEmpty()).toList();
   }
 
   /**
-   * Whether no unfenced broker failed to respond to its last query. Kafka's admin client chooses
-   * any broker, and would wait for a silent one, or fail with its handshake.
+   * Returns false if an unfenced broker failed to respond to its last query. Callers check this
+   * before they use Kafka's admin client, which may choose that broker and then block or fail.
    */
   public boolean reachesAll() {
     return known.stream().noneMatch(it -> !it.isFenced() && link(it).wasSilent());
   }
 
-  /** A client for Kafka's own requests with the same settings, to be closed by the caller. */
+  /**
+   * Creates a {@link NodeClient} with the same configuration, for Kafka's own requests. The caller
+   * closes it.
+   */
   public NodeClient nodeClient() {
     return new NodeClient(config, true);
   }
 
-  /** Asks all brokers at the same time. */
+  /** Sends a query to all registered brokers in parallel, and returns their reports. */
   public <R> Responses<R> askAll(Query<R> query) {
     List<Integer> asked = brokers().stream().map(Node::id).toList();
     Responses<R> responses = ask(asked, query);
@@ -114,7 +126,7 @@ public final class Reports implements AutoCloseable {
     return ask(List.of(node), query);
   }
 
-  /** Sends a query, or a change that may arrive twice, to these brokers at the same time. */
+  /** Sends a query, or an idempotent change, to these brokers in parallel. */
   public <R> Responses<R> ask(Collection<Integer> nodes, OperationRequest<R> query) {
     if (nodes.isEmpty()) {
       return Responses.merge(List.of());
@@ -142,7 +154,10 @@ public final class Reports implements AutoCloseable {
         List.of(new Responses<>(responses.byNode(), others), askAtOnce(moved, query)));
   }
 
-  /** Asks one broker after the other, the likeliest first, until one gives a report or refuses. */
+  /**
+   * Sends a query to one broker after the other, until one reports or refuses. Unfenced brokers
+   * that responded last time are tried first.
+   */
   public <R> Responses<R> askAny(Query<R> query) {
     List<Responses<R>> tried = new ArrayList<>();
     for (Node node : likeliestFirst(brokers())) {
@@ -156,9 +171,8 @@ public final class Reports implements AutoCloseable {
   }
 
   /**
-   * Sends one of Kafka's own requests to a broker that has just responded. It may arrive twice.
-   *
-   * @return empty if the response takes longer than the limit
+   * Sends an idempotent request of Kafka's own protocol to a broker that has just responded to a
+   * query. @return empty if the response takes longer than the limit
    */
   public Optional<AbstractResponse> request(
       int node, AbstractRequest.Builder<?> request, int limitMs) {
@@ -181,7 +195,7 @@ public final class Reports implements AutoCloseable {
     }
   }
 
-  /** Sends a query, or a change that may arrive twice, to one of {@link #brokers}. */
+  /** Sends a query, or an idempotent change, to one known broker on the calling thread. */
   public <R> Responses<R> askOne(int id, OperationRequest<R> query) {
     Optional<Node> node = find(id);
     if (node.isEmpty()) {
@@ -234,7 +248,7 @@ public final class Reports implements AutoCloseable {
   }
 
   private List<Node> likeliestFirst(List<Node> nodes) {
-    // Sorted by a copy, because other threads change the links.
+    // The ranks are computed before sorting, because other threads change the links.
     Map<Node, Integer> doubts = new HashMap<>();
     nodes.forEach(
         each -> doubts.put(each, (each.isFenced() ? 2 : 0) + (link(each).wasSilent() ? 1 : 0)));
@@ -247,7 +261,7 @@ public final class Reports implements AutoCloseable {
     return node.isFenced() ? FENCED_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
   }
 
-  /** Learns the brokers anew, from the first node that responds. */
+  /** Refreshes the list of brokers from the first node that responds. */
   private void refresh() {
     if (known.isEmpty()) {
       bootstrap();
@@ -286,7 +300,7 @@ public final class Reports implements AutoCloseable {
     throw new AdminException("No broker responds at %s.".formatted(String.join(", ", servers)));
   }
 
-  /** Asks a node for the brokers. Returns whether it has responded. */
+  /** Updates the list of brokers from one node. Returns whether the node responded. */
   private boolean learnFrom(NodeLink link, int silenceLimitMs) {
     try {
       return send(link, Optional.empty(), silenceLimitMs).isPresent();
@@ -343,7 +357,10 @@ public final class Reports implements AutoCloseable {
     links.values().forEach(NodeLink::close);
   }
 
-  /** Asks for the fenced brokers too, where the node's version of the request can. */
+  /**
+   * Builds a DescribeCluster request, which may carry a query. It includes the fenced brokers if
+   * the negotiated version allows that.
+   */
   private static final class Request extends AbstractRequest.Builder<DescribeClusterRequest> {
     private static final int FIRST_VERSION_WITH_FENCED = 2;
 

@@ -5,8 +5,8 @@ import org.apache.kafka.common.memory.MemoryPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses the memory for a large response before it is read. The selector's own limit would look
- * like a lost connection. Not thread-safe.
+ * A memory pool that refuses to allocate a response above a size limit, and records the refusal.
+ * The selector's own limit could not be told from a lost connection. Not thread-safe.
  */
 final class ResponseLimit implements MemoryPool {
   private final int maxBytes;
@@ -16,7 +16,9 @@ final class ResponseLimit implements MemoryPool {
     this.maxBytes = maxBytes;
   }
 
-  /** Whether a response was refused since the last call. */
+  /**
+   * Returns whether a response was refused as too large since the last call, and clears that flag.
+   */
   boolean takeRefusal() {
     boolean had = hasRefused;
     hasRefused = false;

@@ -1,6 +1,6 @@
 package io.barnabas.admin.client;
 
-/** A response was larger than its client takes. The connection is closed. */
+/** Thrown when a response exceeds the client's size limit. The connection has been closed. */
 public final class ResponseTooLargeException extends RuntimeException {
   ResponseTooLargeException() {
     super("the response is larger than this client takes");

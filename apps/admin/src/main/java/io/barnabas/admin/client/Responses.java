@@ -44,19 +44,16 @@ public record Responses<R>(SortedMap<Integer, R> byNode, List<MissingNode> missi
   }
 
   /**
-   * The first report.
-   *
-   * @throws ApiException if there is none, and a node has refused
-   * @throws AdminException if there is none for other reasons
+   * Returns the report of the node with the lowest ID. @throws ApiException if there is no report,
+   * and a node has refused @throws AdminException if there is no report for other reasons
    */
   public R orThrow() {
     return first().orElseThrow(this::failure);
   }
 
   /**
-   * The report that is highest by some measure, such as the version of its metadata.
-   *
-   * @throws RuntimeException as {@link #orThrow}
+   * Returns the node and the report for which the measure, such as the metadata version, is
+   * highest. @throws RuntimeException if there is no report; see {@link #orThrow}
    */
   public Map.Entry<Integer, R> highest(ToLongFunction<R> measure) {
     return byNode.entrySet().stream()

@@ -36,18 +36,17 @@ public record ClientsView(
     List<MissingNode> missing) {
   private static final int MAX_FAILURES = 200;
 
-  /** Connections that one node closed. */
+  /** Failed connections of one kind, as reported by the node that closed them. */
   public record Failure(int node, FailedConnection failure) {}
 
-  /** Asks all brokers. */
+  /** Queries all brokers for their clients, and merges the reports. */
   public static ClientsView read(Reports reports, ClientsQuery query) {
     return of(reports.askAll(query), query.limit());
   }
 
   /**
-   * Merges the reports of nodes.
-   *
-   * @param limit the most clients
+   * Merges the nodes' reports into one list of clients, the busiest first. @param limit the maximum
+   * number of clients
    */
   public static ClientsView of(Responses<ClientsReport> responses, int limit) {
     Map<ClientKey, SortedMap<Integer, ClientReport>> byClient = new LinkedHashMap<>();

@@ -19,7 +19,10 @@ public final class BalancerText {
 
   private BalancerText() {}
 
-  /** All that there is to say; nothing if the balancer is idle. */
+  /**
+   * Returns the status lines about the balancer's progress, pause, stall, waits and maintenance.
+   * The list is empty if the balancer is idle.
+   */
   public static List<String> lines(BalancerView view) {
     List<String> lines = new ArrayList<>();
     progress(view).ifPresent(lines::add);
@@ -35,7 +38,7 @@ public final class BalancerText {
     return lines;
   }
 
-  /** The stall, unless it only repeats that the balancer is paused. */
+  /** Returns why the balancer is stalled; empty if it is not stalled, or is merely paused. */
   public static Optional<Reason> stall(BalancerView view) {
     return view.stall().filter(it -> !it.cause().equals(PAUSED));
   }
@@ -51,7 +54,7 @@ public final class BalancerText {
         .filter(_ -> view.hasMoves());
   }
 
-  /** Such as {@code 2.0 MiB of 8.0 MiB copied, about 6 s}. */
+  /** Describes the progress of one move, such as {@code 2.0 MiB of 8.0 MiB copied, about 6 s}. */
   public static String progress(BalancerView.Move move) {
     return move.isRunning()
         ? "%s of %s copied%s"
@@ -80,7 +83,7 @@ public final class BalancerText {
     return "The balancer holds still, because %s.".formatted(stall.text());
   }
 
-  /** What the balancer puts off, why, and until when. */
+  /** Describes which work the balancer postpones, why, and for how long. */
   public static String waiting(BalancerView view, BalancerReport.Wait wait) {
     String what =
         "The balancer waits to %s, because %s.".formatted(wait.work(), wait.reason().text());
@@ -90,7 +93,10 @@ public final class BalancerText {
             .formatted(what, Amounts.duration(wait.untilMs().getAsLong() - view.timeMs()));
   }
 
-  /** What ends a wait; empty if it ends by itself. */
+  /**
+   * Returns the step by which an operator can end the balancer's wait, or empty if the wait ends by
+   * itself.
+   */
   public static Optional<Step> remedy(BalancerReport.Wait wait) {
     return switch (wait.reason().cause()) {
       case "SETTLING", "OPERATOR_REASSIGNS" -> Optional.empty();
@@ -122,7 +128,10 @@ public final class BalancerText {
             broker.examples().isEmpty() ? "" : more + String.join(", ", broker.examples()));
   }
 
-  /** What the balancer does about a broker that is away; empty if it does nothing. */
+  /**
+   * Describes whether and when the balancer replaces the replicas of an absent broker. Returns
+   * empty if it will not act.
+   */
   public static Optional<String> healing(BalancerView view, int node) {
     if (view.maintenanceOf(node).isPresent()) {
       return Optional.of("Node %s is in maintenance, so it keeps its replicas.".formatted(node));
@@ -156,7 +165,7 @@ public final class BalancerText {
     return Step.of("Resume it.", ShellCommand.of("cluster balance resume"));
   }
 
-  /** What ends a stall. */
+  /** Returns the step by which an operator can end the balancer's stall. */
   public static Step remedy(Reason stall) {
     return switch (stall.cause()) {
       case PAUSED -> resume();
@@ -179,7 +188,7 @@ public final class BalancerText {
     };
   }
 
-  /** A step within running text. */
+  /** Formats a step as one sentence, with its command in quotes at the end. */
   public static String sentence(Step step) {
     return step.command()
         .map(command -> "%s: '%s'.".formatted(step.text().replaceFirst("\\.$", ""), command))

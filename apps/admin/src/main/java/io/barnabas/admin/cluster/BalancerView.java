@@ -21,12 +21,11 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The balancer and the progress of its moves. See {@link BalancerReport.State} for its state.
- *
- * @param leftBytes what the running and the queued moves have still to copy
- * @param leftMs at the present rate; empty if nothing is being copied
- * @param selected the moves that the query selects, on all pages
- * @param moves the running ones first, then the queued ones in their turn
+ * The state of the balancer and the progress of its moves; see also {@link BalancerReport.State}.
+ * @param leftBytes what the running and the queued moves have still to copy @param leftMs the
+ * remaining time at the present rate; empty if nothing is being copied @param selected the number
+ * of moves that the query selects, on all pages @param moves the running moves first, then the
+ * queued ones in queue order
  */
 public record BalancerView(
     long timeMs,
@@ -72,10 +71,9 @@ public record BalancerView(
   }
 
   /**
-   * Asks all brokers.
-   *
-   * @return empty if the cluster has no balancer, as before an upgrade or with Apache Kafka
-   * @throws RuntimeException as {@link Responses#orThrow}, if none responds or all refuse
+   * Reads the balancer's state and one page of its moves from all brokers. @return empty if the
+   * cluster has no balancer, as before an upgrade or with Apache Kafka @throws RuntimeException if
+   * no broker responds or all refuse; see {@link Responses#orThrow}
    */
   public static Optional<BalancerView> read(Reports reports, BalancerQuery query) {
     Responses<BalancerReport> responses = reports.askAll(query);
@@ -87,7 +85,10 @@ public record BalancerView(
     return of(responses.byNode());
   }
 
-  /** As {@link #read}, with the moves of all pages. */
+  /**
+   * Reads the balancer's state with all pages of its moves. Returns empty if the cluster has no
+   * balancer.
+   */
   public static Optional<BalancerView> readAll(Reports reports) {
     Optional<BalancerView> page = read(reports, BalancerQuery.page(0, BalancerQuery.MAX_LIMIT));
     Map<TopicPartition, Move> all = new LinkedHashMap<>();
@@ -103,7 +104,10 @@ public record BalancerView(
     return page;
   }
 
-  /** Drops the forecast for nodes that only the active controller knows not to be lost. */
+  /**
+   * Returns a copy without a scheduled replacement time for these absent nodes. The brokers predict
+   * one, but the active controller will not replace these nodes.
+   */
   BalancerView notReplacing(List<Integer> nodes) {
     List<Absence> corrected =
         absent.stream()
@@ -134,7 +138,10 @@ public record BalancerView(
         all);
   }
 
-  /** Takes the state from the newest metadata, and each replica's size from its own node. */
+  /**
+   * Merges the brokers' reports: the balancer's state comes from the newest metadata, and each
+   * replica's size from its own broker. Returns empty if there is no balancer.
+   */
   public static Optional<BalancerView> of(Map<Integer, BalancerReport> byNode) {
     return byNode.values().stream()
         .max(Comparator.comparingLong(BalancerReport::metadataVersion))
@@ -186,7 +193,10 @@ public record BalancerView(
     return new TopicPartition(move.topic(), move.partition());
   }
 
-  /** The largest old replica shows how large a new one will be. */
+  /**
+   * Computes the progress of a move from its replicas' sizes by node. The largest existing replica
+   * estimates the final size of a new one.
+   */
   private static Move move(BalancerReport.Move move, Map<Integer, Long> sizes, long nowMs) {
     List<Integer> added = move.to().stream().filter(id -> !move.from().contains(id)).toList();
     long whole = move.from().stream().mapToLong(id -> sizes.getOrDefault(id, 0L)).max().orElse(0);

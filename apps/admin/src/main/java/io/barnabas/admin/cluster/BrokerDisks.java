@@ -9,13 +9,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
 /**
- * The data directories of one broker, as it describes them.
- *
- * @param bytes of all its replicas
+ * A summary of one broker's data directories, with the paths of those that are failed, full or
+ * hung. @param bytes the size of all the broker's replicas
  */
 public record BrokerDisks(long bytes, List<String> failed, List<String> full, List<String> hung) {
   /**
-   * A node that refuses records waits for this much free space, or for this part of a small disk.
+   * The free space at which a full node accepts records again. On a small disk, a fraction of the
+   * disk's size is enough.
    */
   private static final long ENOUGH_BYTES = 128L << 20;
 
@@ -31,7 +31,10 @@ public record BrokerDisks(long bytes, List<String> failed, List<String> full, Li
     this(bytes, failed, full, List.of());
   }
 
-  /** Kafka's protocol has no word for a hung disk, so only the node's report shows it. */
+  /**
+   * Returns a copy that lists the hung directories in the node's disk reports. Kafka's
+   * DescribeLogDirs cannot express a hung disk.
+   */
   BrokerDisks with(List<DiskReport> reports) {
     List<String> silent =
         reports.stream()
@@ -60,12 +63,15 @@ public record BrokerDisks(long bytes, List<String> failed, List<String> full, Li
     return new BrokerDisks(bytes, failed, full);
   }
 
-  /** Whether all directories take records. */
+  /** Returns whether no data directory is failed, full or hung. */
   boolean areUsable() {
     return failed.isEmpty() && full.isEmpty() && hung.isEmpty();
   }
 
-  /** Whether a disk is full or nearly so. An unknown size is negative. */
+  /**
+   * Returns whether a disk is full or nearly full. Returns false if a size is unknown, which is
+   * passed as a negative number.
+   */
   static boolean isFull(long usableBytes, long totalBytes) {
     return usableBytes >= 0
         && totalBytes > 0

@@ -27,12 +27,18 @@ import java.util.stream.Stream;
  * findings, and {@code explain} adds the evidence from the nodes' reports.
  */
 public final class ClusterAdvice {
-  /** Follows each advice to remove a broker that is down. */
+  /**
+   * A sentence on the preconditions of {@code remove-broker}, which is appended to each advice to
+   * remove a broker that is down.
+   */
   public static final String REMOVAL_NEEDS =
       "That works only if each of its partitions has a leader, and a running broker without a"
           + " replica of that partition.";
 
-  /** Takes the place of the advice to remove a broker, if no other could take its replicas. */
+  /**
+   * The advice for a lost broker that is given instead of {@code remove-broker} if no other broker
+   * could take over its replicas.
+   */
   public static final String REPLACEMENT =
       "If its disk or its machine is lost, start a node with the same settings and an empty"
           + " directory. Too few brokers run to take over its replicas.";
@@ -47,12 +53,18 @@ public final class ClusterAdvice {
 
   private ClusterAdvice() {}
 
-  /** What to do about the controllers. */
+  /**
+   * Returns advice for a quorum without an active controller. The list is empty if a controller is
+   * active.
+   */
   static List<String> of(QuorumView quorum) {
     return of(quorum, ids(quorum));
   }
 
-  /** The same, if these voters do not respond. */
+  /**
+   * Returns advice for a quorum without an active controller, given the IDs of the voters that do
+   * not respond.
+   */
   private static List<String> of(QuorumView quorum, List<Integer> silent) {
     int voters = quorum.voters().size();
     String needed = "%s of the %s controllers must run.".formatted(voters / 2 + 1, voters);
@@ -107,7 +119,11 @@ public final class ClusterAdvice {
         .toList();
   }
 
-  /** The status does not know why a partition waits, and some waits end by themselves. */
+  /**
+   * Returns advice on offline partitions for {@code cluster status}. It refers to {@code explain}
+   * before it offers unclean elections, because the status lacks the cause and some partitions
+   * recover by themselves.
+   */
   private static Stream<String> aboutOffline(ClusterView view) {
     List<Step> elections = UncleanElectionAdvice.steps(view.electable());
     if (elections.isEmpty() || view.activeController().isEmpty()) {
@@ -134,7 +150,10 @@ public final class ClusterAdvice {
         && (view.withoutLeader() > 0 || view.underReplicated() > 0);
   }
 
-  /** The finding about a node that is starting, and so knows only its quorum. */
+  /**
+   * Returns the finding about a node that is still starting, and can report only the state of its
+   * quorum.
+   */
   public static Finding onStart(QuorumView quorum) {
     return withoutController(quorum, of(quorum));
   }
@@ -179,7 +198,7 @@ public final class ClusterAdvice {
     return MetadataConflicts.before(findings, conflicting);
   }
 
-  /** The first thing to do about fenced brokers. */
+  /** Returns the advice to restart these fenced brokers or to check their logs. */
   public static String toStart(List<Integer> nodes) {
     return "Start %s again, or see its log output if it runs.".formatted(Amounts.nodes(nodes));
   }
@@ -205,7 +224,7 @@ public final class ClusterAdvice {
                 voters.isEmpty()
                     ? List.of()
                     : List.of("Voters without a response: %s.".formatted(Amounts.nodes(voters))));
-    // A frozen node still takes connections, so the asked node does not report it as missing.
+    // A frozen node still accepts connections, so the queried node does not report it as missing.
     List<Member> frozen =
         withoutResponse(view).filter(member -> !view.quorum().isSilent(member.id())).toList();
     return Stream.concat(
@@ -219,7 +238,10 @@ public final class ClusterAdvice {
         .filter(it -> !view.failedHandshakes().containsKey(it.id()));
   }
 
-  /** The step has the reason, because the status prints only steps. */
+  /**
+   * Returns the findings about expiring certificates and failed TLS or SASL handshakes. The reason
+   * is part of each step, because {@code cluster status} prints only steps.
+   */
   private static List<Finding> aboutHandshakes(ClusterView view) {
     List<Finding> findings = new ArrayList<>(view.tasks().certificates());
     new TreeMap<>(view.failedHandshakes())
@@ -307,7 +329,7 @@ public final class ClusterAdvice {
     return findings;
   }
 
-  /** Partitions stay assigned to a broker that was unregistered. */
+  /** Returns a finding for each broker that was unregistered but still has replicas assigned. */
   private static List<Finding> aboutUnregistered(ClusterView view) {
     Set<Integer> ids = new TreeSet<>();
     view.partitions().forEach(each -> each.replicas().forEach(node -> ids.add(node.id())));
@@ -351,7 +373,10 @@ public final class ClusterAdvice {
     return findings;
   }
 
-  /** A cluster that has grown from one node may still have topics with one replica. */
+  /**
+   * Returns a finding if topics have only one replica although there are several brokers, as
+   * happens when a cluster grows from one node.
+   */
   private static List<Finding> aboutReplicas(ClusterView view) {
     long brokers = view.members().stream().filter(Member::isBroker).count();
     boolean raisesInternal =

@@ -9,11 +9,10 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * The health of a cluster, and what to do about it, as one node reports it. A starting node knows
- * only its quorum.
- *
- * @param view the details; empty if the node is starting
- * @param backupAgeMs the time since a running node last wrote a backup to the object store
+ * The result of {@code cluster status}: the health of a cluster and advice on it, as one node
+ * reports it. A starting node reports only its quorum. @param view the details; empty if the node
+ * is starting @param backupAgeMs the time since a running node last wrote a backup to the object
+ * store
  */
 public record ClusterHealth(
     @Json.Ignore QuorumView quorumView,
@@ -39,7 +38,7 @@ public record ClusterHealth(
     long unsupportedSchemaRecords,
     OptionalLong backupAgeMs,
     @Json.OmitEmpty Optional<List<Integer>> nodesWithKafkaFiles) {
-  /** A broker or a voter; see {@link ClusterView.Member}. */
+  /** The state of one broker or voter, as it appears in the JSON of {@code cluster status}. */
   record NodeHealth(
       int node,
       String address,

@@ -46,7 +46,10 @@ public record ClusterOverview(
   private static final int MOST_MOVES = 50;
   private static final int QUORUM_LIMIT_MS = 3_000;
 
-  /** For an active controller that may be gone. A view that has waited already takes a quarter. */
+  /**
+   * The timeout of DescribeQuorum when the active controller may be down. A quarter of it is used
+   * if the overview has already waited for a missing node.
+   */
   private static final int DOUBTFUL_QUORUM_LIMIT_MS = 1_000;
 
   private static final Set<EventKind> STATE_CHANGES =
@@ -57,20 +60,17 @@ public record ClusterOverview(
           EventKind.BROKER_SHUTTING_DOWN);
 
   /**
-   * The controllers.
-   *
-   * @param voters empty if the state is unknown
-   * @param message why there is no active controller; may be empty
+   * The state of the controller quorum. @param voters empty if the state is unknown @param message
+   * why there is no active controller; may be empty
    */
   public record Quorum(
       QuorumView.State state, OptionalInt epoch, List<Integer> voters, String message) {}
 
   /**
-   * A broker or a voter. Only a broker that has reported has a start, rates and disks.
-   *
-   * @param metadataLag how many entries of the metadata log it lacks
-   * @param lastHeardMs when a broker without a report last responded to this client
-   * @param lastEvent when and why a fenced broker was fenced
+   * One broker or voter in the overview. Only a broker that has reported has a start time, rates
+   * and disks. @param metadataLag how many entries of the metadata log the node lacks @param
+   * lastHeardMs when a broker without a report last responded to this client @param lastEvent when
+   * and why a fenced broker was fenced
    */
   public record NodeView(
       int node,
@@ -136,13 +136,13 @@ public record ClusterOverview(
   }
 
   /**
-   * Asks all brokers.
-   *
-   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
+   * Builds the overview from the reports of all brokers. @throws RuntimeException if no broker
+   * reports; see {@link Responses#orThrow}
    */
   public static ClusterOverview read(Reports reports) {
     Responses<NodeReport> responses = reports.askAll(new NodeQuery());
-    // Among equals, a node that knows an active controller is not cut off from the others.
+    // Among equal metadata versions, prefer a node with an active controller: it is not cut off
+    // from the others.
     Map.Entry<Integer, NodeReport> newest =
         responses.highest(it ->
             2 * it.cluster().metadataVersion()

@@ -8,19 +8,20 @@ import io.barnabas.reports.node.SamplesReport;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The last hour of each broker that responds. */
+/** The metric samples of the last hour from each broker that responds. */
 public record ClusterSamples(List<NodeSamples> nodes, List<MissingNode> missing) {
-  /** The samples of all nodes together. Those of a large cluster cover less than an hour. */
+  /**
+   * The maximum number of samples over all nodes. In a large cluster the samples therefore cover
+   * less than an hour.
+   */
   private static final int MAX_SAMPLES = 10_000;
 
   /** A node's samples, oldest first. Their times are multiples of the interval. */
   public record NodeSamples(int node, int intervalMs, List<SamplesReport.Sample> samples) {}
 
   /**
-   * Asks all brokers.
-   *
-   * @param afterMs leaves out the samples up to this time
-   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
+   * Reads the metric samples of all brokers. @param afterMs leaves out the samples up to this time
+   * @throws RuntimeException if no broker reports; see {@link Responses#orThrow}
    */
   public static ClusterSamples read(Reports reports, long afterMs) {
     int limit = Math.max(1, MAX_SAMPLES / Math.max(1, reports.brokers().size()));

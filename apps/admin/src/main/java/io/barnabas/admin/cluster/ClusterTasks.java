@@ -31,7 +31,10 @@ public record ClusterTasks(
           .formatted(node, task.duty(), task.isFailing() ? "fails" : "has failed, and is repeated");
     }
 
-    /** The subject and the reason of its worst failure. */
+    /**
+     * Returns a sentence with the subject and the reason of the task's worst failure, or empty if
+     * it has none.
+     */
     public Optional<String> why() {
       return task.failures().stream().findFirst().map(OnNode::line);
     }
@@ -68,7 +71,10 @@ public record ClusterTasks(
     return certificates.stream().anyMatch(it -> it.is(ClusterCause.CERTIFICATE_EXPIRED));
   }
 
-  /** Empty if no broker keeps files of Kafka. */
+  /**
+   * Returns a reminder to finish the takeover on the brokers that still keep Kafka's files, or
+   * empty if there are none.
+   */
   public Optional<String> takeoverSentence() {
     return withKafkaFiles.isEmpty()
         ? Optional.empty()
@@ -87,7 +93,10 @@ public record ClusterTasks(
     return backups().stream().flatMapToLong(task -> task.successAgeMs().stream()).min();
   }
 
-  /** Empty if no node has a store. */
+  /**
+   * Returns a sentence on the age of the last backup, or empty if no node has an object store for
+   * backups.
+   */
   public Optional<String> backupSentence() {
     OptionalLong ageMs = backupAgeMs();
     return Optional.of(

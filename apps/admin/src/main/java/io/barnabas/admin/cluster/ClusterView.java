@@ -23,16 +23,13 @@ import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /**
- * The state of a cluster, as one of its nodes knows it.
- *
- * @param reassigning how many partitions are on their way to other nodes; empty if no active
- *     controller has said so
- * @param copying how many partitions have only new replicas outside their ISR
- * @param losses those that no operator has accepted
- * @param unsupportedSchemaRecords how many records of {@code _schemas} are not served in full. They
- *     do not make the cluster unhealthy, because a mirror's copy cannot be changed
- * @param late the brokers that did not report all of their state in time
- * @param failedHandshakes by broker, why TLS or the authentication with it failed
+ * The state of a cluster, as one of its nodes reports it. @param reassigning how many partitions
+ * are being reassigned; empty if no active controller has responded @param copying how many
+ * partitions have only new replicas outside their ISR @param losses the record losses that no
+ * operator has accepted @param unsupportedSchemaRecords how many records of {@code _schemas} are
+ * not served in full. They do not make the cluster unhealthy, because a mirror's copy cannot be
+ * changed @param late the brokers that did not report all of their state in time @param
+ * failedHandshakes by broker, why TLS or the authentication with it failed
  */
 public record ClusterView(
     String clusterId,
@@ -65,7 +62,10 @@ public record ClusterView(
       return new TopicPartition(name, partition.partition());
     }
 
-    /** For clients, a leader that does not serve its partition is as good as none. */
+    /**
+     * Returns a copy in which the given partitions have no leader. For clients, a leader that does
+     * not serve its partition is the same as none.
+     */
     private Topic withoutLeadersOf(Set<TopicPartition> unserved) {
       return new Topic(
           name,
@@ -80,12 +80,9 @@ public record ClusterView(
   }
 
   /**
-   * A node.
-   *
-   * @param address where clients reach the node, as host:port; "-" if they do not
-   * @param disks empty if it does not respond
-   * @param lag how many entries of the cluster's metadata it has not got yet; empty if that is
-   *     unknown
+   * One broker or voter of the cluster. @param address where clients reach the node, as host:port;
+   * "-" if it is not a broker @param disks empty if the node does not respond @param lag how many
+   * entries of the metadata log the node lacks; empty if that is unknown
    */
   public record Member(
       int id,
@@ -111,9 +108,9 @@ public record ClusterView(
     }
 
     public enum State {
-      /** The node takes part. */
+      /** The node responds and is not fenced. */
       OK,
-      /** The cluster knows that the node is down, or not yet back. */
+      /** The controller has fenced the broker, because it is down or has not caught up yet. */
       FENCED,
       /**
        * The node does not respond. The cluster may not have noticed yet, or only this machine
@@ -123,7 +120,7 @@ public record ClusterView(
     }
   }
 
-  /** Asks a node, which must be serving. */
+  /** Reads the cluster's state through one node, which must have finished starting. */
   static ClusterView read(NodeProbe node, QuorumView quorum) {
     DescribeClusterResponseData cluster = node.cluster();
     MetadataResponse metadata = node.topics();
@@ -150,7 +147,8 @@ public record ClusterView(
     Map<Integer, BrokerDisks> disks = node.disks(worthAsking(brokers.values(), quorum));
     List<Node> responding =
         brokers.values().stream().filter(it -> disks.containsKey(it.id())).toList();
-    // A leader waits only for a replica outside the ISR.
+    // A leader refuses to serve only while it waits for a replica outside the ISR, so the query is
+    // otherwise skipped.
     if (TopicSummary.underReplicated(partitions(topics)) > 0) {
       Set<TopicPartition> unserved = node.withWaitingLeader(responding);
       topics.replaceAll(topic -> topic.withoutLeadersOf(unserved));
@@ -275,7 +273,10 @@ public record ClusterView(
     return TopicSummary.withoutLeader(partitions());
   }
 
-  /** The partitions without a leader that have a replica on a running node, by name. */
+  /**
+   * Returns the partitions that have no leader but a replica on a running broker, sorted by name.
+   * They are the candidates for an unclean election.
+   */
   List<TopicPartition> electable() {
     List<Integer> running =
         members(Member.State.OK).stream().filter(Member::isBroker).map(Member::id).toList();
@@ -307,7 +308,10 @@ public record ClusterView(
         .allMatch(partition -> running.stream().anyMatch(id -> !isOn(partition, id)));
   }
 
-  /** As in Kafka, a new replica that is being copied does not count. */
+  /**
+   * Returns the number of under-replicated partitions. As in Kafka, a new replica that a
+   * reassignment is still copying does not count.
+   */
   public long underReplicated() {
     return TopicSummary.underReplicated(partitions()) - copying;
   }
@@ -322,7 +326,10 @@ public record ClusterView(
         .sum();
   }
 
-  /** A frozen voter still takes connections, so the asked node does not miss it. */
+  /**
+   * Returns the IDs of the voters that the queried node or this client cannot reach. Both views are
+   * needed, because a frozen voter still accepts the queried node's connections.
+   */
   public List<Integer> silentVoters() {
     List<Integer> silentHere = members(Member.State.SILENT).stream().map(Member::id).toList();
     return quorum.voters().stream()
@@ -336,9 +343,9 @@ public record ClusterView(
   }
 
   /**
-   * Whether the cluster is known to be well. A broker that is late may have any problem. If its
-   * address is refused or unknown here, or if no broker can be reached at its own, this machine is
-   * behind a port mapping or a tunnel. That says nothing against brokers whose heartbeats arrive.
+   * Returns whether no problem is visible and every broker has reported in time. Late brokers are
+   * ignored if none can be reached at its advertised address: this machine is then behind a port
+   * mapping or a tunnel, and the brokers' heartbeats still show that they run.
    */
   boolean isHealthy() {
     boolean reachesAny = members.stream().anyMatch(member -> member.disks().isPresent());

@@ -14,11 +14,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 
 /**
- * One data directory of one broker.
- *
- * @param state "ok", or the error. Programs take other states for failures, so a full or cordoned
- *     directory is ok
- * @param bytes of all its replicas
+ * One data directory of one broker. @param state "ok", or the error. Programs treat any other state
+ * as a failure, so a full or cordoned directory is "ok" @param bytes the size of all its replicas
  */
 public record LogDirView(
     int node,
@@ -36,7 +33,7 @@ public record LogDirView(
     return of(Brokers.logDirs(admin));
   }
 
-  /** The directories of these brokers only. */
+  /** Returns the data directories of the given brokers, sorted by node and path. */
   public static List<LogDirView> list(Admin admin, Collection<Integer> brokers) {
     return of(new TreeMap<>(Blocking.await(admin.describeLogDirs(brokers).allDescriptions())));
   }

@@ -11,8 +11,9 @@ final class MetadataConflicts {
   private MetadataConflicts() {}
 
   /**
-   * Puts the conflicts first, and drops the other findings about their nodes. Those would take such
-   * a node for lost, and advise to remove it.
+   * Returns a finding for each node with conflicting metadata, followed by the other findings.
+   * Other findings about those nodes are dropped, because they would treat the node as lost and
+   * advise removing it.
    */
   static List<Finding> before(List<Finding> others, List<Integer> conflicting) {
     return Stream.concat(

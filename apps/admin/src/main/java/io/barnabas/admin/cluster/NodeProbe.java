@@ -56,11 +56,14 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
- * Asks one node for its own view of the cluster. An admin client would go on to other nodes, which
- * may be gone, and wait for them. Not for several threads.
+ * Asks one node for its own view of the cluster. Kafka's admin client would instead switch to other
+ * nodes, which may be down, and wait for them. Not thread-safe.
  */
 public final class NodeProbe implements Closeable {
-  /** Differs from the ids of real nodes and of a client's bootstrap nodes. */
+  /**
+   * The node ID used for the probed address. It differs from the IDs of real nodes and of a
+   * client's bootstrap nodes.
+   */
   private static final int ID = Integer.MAX_VALUE;
 
   /**
@@ -69,7 +72,10 @@ public final class NodeProbe implements Closeable {
    */
   private static final int RESPONSE_LIMIT_MS = 5_000;
 
-  /** Most elections end within this time, and so do not look like a lost majority. */
+  /**
+   * How long a leaderless quorum is polled again. Most elections end within this time, and so are
+   * not reported as a lost majority.
+   */
   private static final long ELECTION_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private static final long PAUSE_MS = 100;
@@ -97,9 +103,8 @@ public final class NodeProbe implements Closeable {
   }
 
   /**
-   * The state of the controllers, as this node tells it.
-   *
-   * @throws AdminException if the node has sent nothing by the deadline
+   * Returns the state of the controller quorum, as the probed node reports it. @throws
+   * AdminException if the node has sent nothing by the deadline
    */
   QuorumView quorum() {
     // On a listener with SASL, a starting node also looks like a broker.
@@ -114,14 +119,20 @@ public final class NodeProbe implements Closeable {
     return config.getProperty(SECURITY_PROTOCOL_CONFIG, "").startsWith("SASL");
   }
 
-  /** A starting node serves DescribeQuorum, but does not say which versions it serves. */
+  /**
+   * Sends DescribeQuorum without ApiVersions first, because a starting node serves that request but
+   * does not list its versions. Returns empty if the connection fails.
+   */
   private Optional<QuorumView> quorumOfStarting() {
     try (NodeClient blunt = new NodeClient(config, false)) {
       return quorum(blunt);
     }
   }
 
-  /** Empty if the connection fails. */
+  /**
+   * Reads the quorum's state through the given client, and polls briefly while an election may be
+   * in progress. Returns empty if the connection fails.
+   */
   private Optional<QuorumView> quorum(NodeClient by) {
     try {
       connect(by);
@@ -201,7 +212,10 @@ public final class NodeProbe implements Closeable {
             + " If it is a node's port, the node is starting or hangs: see its log output.");
   }
 
-  /** The new replicas of each partition that is reassigned; empty if the node cannot tell. */
+  /**
+   * Returns the replicas that are being added to each partition under reassignment, or empty if the
+   * request gets no response in time.
+   */
   Optional<Map<TopicPartition, List<Integer>>> adding() {
     var all = new ListPartitionReassignmentsRequestData().setTopics(null);
     try {
@@ -218,16 +232,16 @@ public final class NodeProbe implements Closeable {
       }
       return Optional.of(adding);
     } catch (IOException e) {
-      // Only the active controller knows the number, and it does not respond.
+      // Only the active controller has the reassignments, and it does not respond.
       deadline.waitRanOut();
       return Optional.empty();
     }
   }
 
   /**
-   * The balancer with its next moves; empty if the cluster has none, or the node does not tell.
-   *
-   * @param brokers these are asked for the progress of running moves
+   * Returns the balancer's state and next moves, or empty if the cluster has no balancer or the
+   * node does not report it. @param brokers the brokers that are asked for the progress of running
+   * moves
    */
   Optional<BalancerView> balancer(Collection<Node> brokers) {
     Optional<BalancerView> view = askForBalancer(List.of(node));
@@ -238,7 +252,10 @@ public final class NodeProbe implements Closeable {
     return BalancerView.of(reports(nodes, BalancerQuery.page(0, MOST_MOVES)));
   }
 
-  /** Empty if no partition is tiered. The brokers are not asked if this node has no store. */
+  /**
+   * Returns the state of tiered storage on these brokers, or empty if no partition is tiered. The
+   * brokers are not asked if the probed node has no object store.
+   */
   Optional<TieringView> tiering(Collection<Node> brokers) {
     Map<Integer, Optional<TieringReport>> own = responses(List.of(node), TieringView.ALL);
     if (!own.isEmpty() && present(own).values().stream().noneMatch(TieringReport::enabled)) {
@@ -271,7 +288,10 @@ public final class NodeProbe implements Closeable {
     return all;
   }
 
-  /** Those of the brokers for which a wait has run out, or that broke off before a report. */
+  /**
+   * Returns the IDs of the brokers that timed out, or whose connection failed before they sent a
+   * report.
+   */
   List<Integer> late(Collection<Node> brokers) {
     return brokers.stream()
         .filter(it -> client.wasLate(it) || withoutReport.contains(it.id()))
@@ -289,7 +309,10 @@ public final class NodeProbe implements Closeable {
     return reasons;
   }
 
-  /** The setting of each of these topics, unless it was deleted meanwhile. */
+  /**
+   * Returns {@code min.insync.replicas} of each topic, by name. Topics that were deleted meanwhile
+   * are left out.
+   */
   Map<String, Integer> minInsyncReplicas(List<String> topics) {
     var request = new DescribeConfigsRequestData();
     for (String topic : topics) {
@@ -320,7 +343,10 @@ public final class NodeProbe implements Closeable {
     return settings;
   }
 
-  /** Whether this node completes its handshake, with a first byte within the limit. */
+  /**
+   * Connects to the probed node, and returns whether the handshake succeeds. The node's first byte
+   * must arrive within the limit.
+   */
   public boolean connects(int silenceLimitMs) {
     return !client.connect(List.of(node), silenceLimitMs).isEmpty();
   }
@@ -335,7 +361,10 @@ public final class NodeProbe implements Closeable {
     return reports;
   }
 
-  /** Leaves out the nodes that are silent until the deadline. */
+  /**
+   * Sends a query to the nodes, and returns each response by node ID, empty if it carries no
+   * report. Nodes that do not respond by the deadline are left out.
+   */
   private <R> Map<Integer, Optional<R>> responses(Collection<Node> nodes, Query<R> query) {
     var request = OperationFields.toDescribeClusterRequest(query);
     Map<Integer, Optional<R>> responses = new HashMap<>();

@@ -24,14 +24,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /**
- * The state of the controllers, as one node reports it.
- *
- * @param sentence why there is no active controller, in the node's own words; may be empty
- * @param epoch -1 if there is none
- * @param intended the voters that the nodes' files ask for
- * @param upgrade the progress of an upgrade, if the node reports it
- * @param tasks those of the active controller, if one of them fails
- * @param conflicting the nodes that have committed metadata which the quorum lacks
+ * The state of the controller quorum, as one node reports it. @param sentence the node's
+ * explanation of why there is no active controller; may be empty @param epoch the quorum's leader
+ * epoch; -1 if there is none @param intended the voters that the nodes' configuration files name
+ * @param upgrade the progress of an upgrade, if the node reports it @param tasks the active
+ * controller's background tasks, if one of them fails @param conflicting the nodes that have
+ * committed metadata which the quorum lacks
  */
 public record QuorumView(
     State state,
@@ -44,7 +42,10 @@ public record QuorumView(
     IntendedVoters intended,
     Optional<TasksReport> tasks,
     List<Integer> conflicting) {
-  /** A voter counts as silent if the active controller has not heard from it for this long. */
+  /**
+   * A voter counts as silent if its last fetch is this much older than the newest fetch of any
+   * voter.
+   */
   private static final long SILENT_MS = 10_000;
 
   private static final int FEWEST_SAFE_VOTERS = 3;
@@ -52,24 +53,22 @@ public record QuorumView(
   public enum State {
     /** A controller is active. */
     LED,
-    /** The node knows of no active controller. */
+    /** The queried node has no active controller. */
     LEADERLESS,
     /** The node is starting, and belongs to a cluster. */
     STARTING,
-    /** The node is starting, and belongs to none yet. */
+    /** The node is starting, and has not joined any cluster yet. */
     NO_CLUSTER,
     /** The node does not respond in time. */
     UNKNOWN,
-    /** The node's release does not support the request. */
+    /** The node's release does not support DescribeQuorum. */
     UNTOLD
   }
 
   /**
-   * A controller, or another node that follows the controllers' decisions.
-   *
-   * @param address where controllers reach it, if the node reports that
-   * @param end how many entries of the metadata it has, if that is known
-   * @param isSilent whether the node that was asked cannot reach it
+   * A voter or an observer of the quorum. @param address where controllers reach the node, if that
+   * is reported @param end the end offset of the node's metadata log, if that is known @param
+   * isSilent whether the queried node cannot reach it
    */
   public record Controller(int id, Optional<String> address, OptionalLong end, boolean isSilent) {}
 
@@ -100,9 +99,8 @@ public record QuorumView(
   }
 
   /**
-   * Reads a response.
-   *
-   * @throws AdminException if the ACLs do not let this client ask
+   * Converts a DescribeQuorum response. @throws AdminException if the ACLs do not let this client
+   * describe the cluster
    */
   static QuorumView of(DescribeQuorumResponseData response) {
     if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
@@ -187,14 +185,18 @@ public record QuorumView(
     return silent().stream().anyMatch(voter -> voter.id() == id);
   }
 
-  /** The nodes with the controller role that are neither voters nor spares. */
+  /**
+   * Returns the nodes that have the controller role but are not voters. Spare controllers, which an
+   * odd-sized quorum does not need, are left out.
+   */
   List<Integer> withoutVote() {
     return intended.controllers().stream().filter(id -> !isVoter(id) && !isSpare(id)).toList();
   }
 
   /**
-   * Whether a controller runs beside a quorum that one more voter would not make safer, and that
-   * has as many as the file asks for. A spare's own file names one more: the spare.
+   * Returns whether a node is a spare controller: a running observer beside an odd number of at
+   * least three voters, which one more voter would not make safer. The configuration may name one
+   * more voter than there are, because a spare's own file lists the spare.
    */
   private boolean isSpare(int id) {
     return voters.size() >= FEWEST_SAFE_VOTERS
@@ -203,15 +205,18 @@ public record QuorumView(
         && observers.stream().anyMatch(observer -> observer.id() == id && !observer.isSilent());
   }
 
-  /** Whether the quorum is smaller than the active controller's file says, spares apart. */
+  /**
+   * Returns whether the quorum has fewer voters than the active controller's configuration names,
+   * unless a spare controller explains the difference.
+   */
   boolean lacksVoters() {
     return voters.size() < intended.count()
         && intended.controllers().stream().noneMatch(this::isSpare);
   }
 
   /**
-   * Whether the quorum has the voters that the nodes' files list, reaches them all, and contradicts
-   * no node.
+   * Returns whether the quorum has all configured voters, all of them respond, and no node has
+   * metadata that conflicts with the quorum's.
    */
   boolean isComplete() {
     return withoutVote().isEmpty() && !lacksVoters() && silent().isEmpty() && conflicting.isEmpty();

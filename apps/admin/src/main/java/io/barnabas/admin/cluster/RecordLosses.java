@@ -31,7 +31,10 @@ import org.apache.kafka.common.TopicPartition;
 public record RecordLosses(List<OnNode> listed, long unlisted) {
   public static final RecordLosses NONE = new RecordLosses(List.of(), 0);
 
-  /** Further partitions share one finding. */
+  /**
+   * The maximum number of partitions that get a finding of their own. Losses in further partitions
+   * share one finding.
+   */
   private static final int MAX_PARTITIONS = 20;
 
   private static final int MAX_LOSSES_OF_PARTITION = 6;
@@ -42,7 +45,7 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
       return new TopicPartition(loss.topic(), loss.partition());
     }
 
-    /** Names the node and the offsets. */
+    /** Returns a sentence that describes the loss, with the node and the lost offsets. */
     public String sentence() {
       return "On node %s: %s%s"
           .formatted(
@@ -105,7 +108,7 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
     return findings;
   }
 
-  /** The same findings as lines for {@code cluster status}. */
+  /** Returns the lines in which {@code cluster status} describes the record losses. */
   public List<String> sentences() {
     return Stream.concat(
             shown().stream()
@@ -115,7 +118,10 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
         .toList();
   }
 
-  /** The steps of these findings, with their commands in the sentences. */
+  /**
+   * Returns the advice on the record losses for {@code cluster status}, with each command inside
+   * its sentence.
+   */
   List<String> toDo() {
     return findings().stream()
         .flatMap(finding -> finding.steps().stream())

@@ -25,7 +25,10 @@ public final class StopCheck {
   /** Which effects of a stop count as reasons against it. */
   public enum Harm {
     ANY,
-    /** Those that the stop would not have once the other nodes run and are in sync. */
+    /**
+     * Only harm that waiting would avoid counts: effects that the stop would not have once the
+     * other nodes run and are in sync.
+     */
     AVOIDABLE
   }
 
@@ -36,7 +39,10 @@ public final class StopCheck {
     this.minInsyncReplicas = Map.copyOf(minInsyncReplicas);
   }
 
-  /** Asks the probe's node. Another node that is broken does not keep it from a result. */
+  /**
+   * Checks whether a node can be stopped safely now, from the view of the probed node. It gives a
+   * result even if other nodes are down.
+   */
   public static Readiness read(NodeProbe asked, int node, Harm harm) {
     QuorumView quorum = asked.quorum();
     if (quorum.isStarting()) {
@@ -94,7 +100,10 @@ public final class StopCheck {
                 .formatted(needed, all.size(), left));
   }
 
-  /** The active controller knows the metadata lag of each running controller. */
+  /**
+   * Returns whether a controller is running. If there is an active controller, it must also report
+   * that controller's metadata lag.
+   */
   private boolean runs(Member controller) {
     return controller.state() == Member.State.OK
         && (view.quorum().state() != QuorumView.State.LED || controller.lag().isPresent());
@@ -124,7 +133,10 @@ public final class StopCheck {
         "would refuse producers with acks=all, because the ISR would be below min.insync.replicas");
   }
 
-  /** How many in-sync replicas a partition must have on other nodes. */
+  /**
+   * Returns how many in-sync replicas a partition must have on other nodes for the node to be
+   * stopped; 0 if the stop does not affect the partition.
+   */
   private int needed(TopicPartitionInfo partition, int wanted) {
     int replicas = partition.replicas().size();
     return switch (harm) {

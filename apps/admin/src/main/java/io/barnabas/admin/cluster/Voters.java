@@ -19,7 +19,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /** Adds voters to the metadata quorum, and removes them. */
 public final class Voters {
-  /** The request must name an address. The quorum ignores it, because it knows its followers. */
+  /**
+   * A placeholder endpoint, because AddRaftVoter requires one. The quorum ignores it, since it
+   * already has its observers' addresses.
+   */
   private static final RaftVoterEndpoint KNOWN_TO_THE_QUORUM =
       new RaftVoterEndpoint("CONTROLLER", "unknown.invalid", 1);
 
@@ -34,9 +37,7 @@ public final class Voters {
   public record Change(int node, boolean isChanged) {}
 
   /**
-   * Adds a voter.
-   *
-   * @throws AdminException if the node does not follow the quorum
+   * Makes an observer of the quorum a voter. @throws AdminException if the node is not an observer
    */
   public static Change add(Admin admin, int id) {
     return new Change(id, untilKnown(() -> tryToAdd(admin, id)));
@@ -60,9 +61,8 @@ public final class Voters {
   }
 
   /**
-   * Removes a voter.
-   *
-   * @throws AdminException if most of the other voters do not run
+   * Removes a voter from the quorum. @throws AdminException if the remaining voters would have no
+   * running majority
    */
   public static Change remove(Admin admin, int id) {
     return new Change(id, untilKnown(() -> tryToRemove(admin, id)));
@@ -83,7 +83,10 @@ public final class Voters {
         .isPresent();
   }
 
-  /** How many other voters there are. The quorum may still list one that was just removed. */
+  /**
+   * Returns the number of voters other than {@code removed}, which the quorum may still list just
+   * after its removal.
+   */
   public static int countWithout(Admin admin, int removed) {
     QuorumInfo quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
     return (int) quorum.voters().stream().filter(each -> each.replicaId() != removed).count();
@@ -97,8 +100,8 @@ public final class Voters {
   }
 
   /**
-   * Whether a node runs as an observer. A node that has just stopped was heard a moment ago, too,
-   * so this waits until the active controller hears it again.
+   * Returns whether a node is running as an observer of the quorum. Waits up to three seconds for a
+   * new fetch from it, because a node that has just stopped also has a recent fetch time.
    */
   public static boolean observes(Admin admin, int id) {
     QuorumInfo quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
@@ -115,7 +118,10 @@ public final class Voters {
     return false;
   }
 
-  /** Without a majority of the remaining voters, the cluster could not change anything any more. */
+  /**
+   * Throws if the voters that remain after a removal would have no running majority, since the
+   * metadata could then no longer change.
+   */
   private static void checkMajority(QuorumInfo quorum, int leaving) {
     Map<Integer, Long> heardMs = new HashMap<>();
     quorum.voters().forEach(each -> heardMs.put(each.replicaId(), heardMs(each)));
@@ -128,9 +134,9 @@ public final class Voters {
   }
 
   /**
-   * The silent ones among the remaining voters; empty if the others are a majority.
-   *
-   * @param heardMs when the leader last heard each voter; -1 for never
+   * Returns the silent voters if they would leave the quorum without a running majority after a
+   * removal, and otherwise an empty list. @param heardMs the time of each voter's last fetch; -1
+   * for never
    */
   static List<Integer> missedWithout(int leaving, int leader, Map<Integer, Long> heardMs) {
     long newestMs = Collections.max(heardMs.values());
@@ -149,8 +155,9 @@ public final class Voters {
   }
 
   /**
-   * A change of the voters may cost the active controller its place, and then it cannot tell the
-   * outcome. Each try first looks whether the change is still needed.
+   * Runs a change of the voters, retries it after a timeout, and returns whether anything changed.
+   * The change may cost the active controller its leadership, which leaves the outcome unknown, so
+   * each attempt must first check whether it is still needed.
    */
   private static boolean untilKnown(BooleanSupplier change) {
     for (int tries = 1; ; tries++) {
@@ -165,7 +172,10 @@ public final class Voters {
     }
   }
 
-  /** After a change of its disk a node may be listed twice. The one that was heard last runs. */
+  /**
+   * Returns the quorum member with this ID. A node may be listed twice after its disk was replaced;
+   * the entry with the latest fetch is then returned.
+   */
   private static Optional<ReplicaState> withId(List<ReplicaState> members, int id) {
     return members.stream()
         .filter(each -> each.replicaId() == id)

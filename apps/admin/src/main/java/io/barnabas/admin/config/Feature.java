@@ -30,7 +30,7 @@ public record Feature(String feature, int level, int lowest, int highest) {
     return all;
   }
 
-  /** Changes levels in one direction, all or nothing. */
+  /** Upgrades or downgrades the levels of features, atomically. */
   public static void update(Admin admin, Map<String, Short> levels, UpgradeType direction) {
     int lowest = direction == UpgradeType.UPGRADE ? 1 : 0;
     Map<String, FeatureUpdate> updates = new LinkedHashMap<>();

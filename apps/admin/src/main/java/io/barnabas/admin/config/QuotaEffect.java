@@ -30,9 +30,9 @@ public record QuotaEffect(List<Limit> limits, int total) {
   private static final int MAX_LIMITS = 50;
 
   /**
-   * One quota of one client. It holds on each node, and is empty where there is none.
-   *
-   * @param used the client's rate over all nodes; only for rates in bytes
+   * The value of one quota for one client, before and after a change. A quota applies on each node,
+   * and an empty value means no limit. @param used the client's rate over all nodes; only for rates
+   * in bytes
    */
   public record Limit(
       ClientKey client,
@@ -41,7 +41,10 @@ public record QuotaEffect(List<Limit> limits, int total) {
       Optional<Double> after,
       OptionalDouble used) {}
 
-  /** Has the controller validate the change, and changes nothing. */
+  /**
+   * Previews which connected clients a change of quotas would affect. The controller validates the
+   * change, but nothing is changed.
+   */
   public static QuotaEffect of(
       Admin admin, ClientQuotaAlteration change, List<ClientView> clients) {
     AlterClientQuotasOptions dry = new AlterClientQuotasOptions().validateOnly(true);

@@ -17,10 +17,8 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quotas of a user, a client id or an address.
- *
- * @param entity as {@link #ordered} returns it
- * @param quotas by name
+ * The quotas of a user, a client ID or an IP address. @param entity the name for each entity type,
+ * the user first; null stands for the default entity @param quotas the values by quota name
  */
 public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> quotas) {
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}(\\.[0-9]{1,9})?");
@@ -65,7 +63,7 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
     return new Change(ordered(change.entity()), change.ops().stream().map(Op::key).toList());
   }
 
-  /** An entity for people, such as "user alice, default client-id". */
+  /** Formats a quota entity for display, such as "user alice, default client-id". */
   public static String text(Map<String, @Nullable String> entity) {
     List<String> parts = new ArrayList<>();
     entity.forEach((type, name) -> parts.add(name == null ? "default " + type : type + " " + name));

@@ -21,9 +21,8 @@ import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The settings of a topic, a group, a node or the cluster.
- *
- * @param owner the resource in the middle of a sentence, such as "node 1"
+ * Reads and changes the dynamic settings of a topic, a group, a node or the cluster. @param owner
+ * how messages name the resource, such as "node 1"
  */
 public record ResourceSettings(ConfigResource resource, String owner) {
   /** A setting with its value and the value's origin. A sensitive value is hidden. */
@@ -43,9 +42,8 @@ public record ResourceSettings(ConfigResource resource, String owner) {
   }
 
   /**
-   * The settings or the loggers of one node.
-   *
-   * @throws AdminException if the node does not run. Kafka's client would wait for it
+   * Returns access to the settings or the log levels of one node. @throws AdminException if the
+   * node is not running, because Kafka's client would wait for it
    */
   public static ResourceSettings ofNode(Admin admin, ConfigResource.Type type, int id) {
     Brokers.requireRunning(admin, id);
@@ -53,8 +51,8 @@ public record ResourceSettings(ConfigResource resource, String owner) {
   }
 
   /**
-   * Converts settings to the form that nodes take. People may write 7d where nodes want
-   * milliseconds, and 10MiB where they want bytes.
+   * Converts values with units to the plain numbers that nodes accept: 7d to milliseconds, and
+   * 10MiB to bytes.
    */
   public static Map<String, String> asWanted(Map<String, String> written) {
     Map<String, String> settings = new LinkedHashMap<>(written);
@@ -94,7 +92,10 @@ public record ResourceSettings(ConfigResource resource, String owner) {
     return entries;
   }
 
-  /** The values that the resource has of its own, by name. */
+  /**
+   * Returns the settings that are set dynamically on this resource itself rather than inherited, by
+   * name.
+   */
   public Map<String, String> own(Admin admin) {
     Map<String, String> own = new TreeMap<>();
     for (ConfigEntry entry : entries(admin).values()) {
@@ -123,7 +124,9 @@ public record ResourceSettings(ConfigResource resource, String owner) {
     alter(admin, set, unset, new AlterConfigsOptions());
   }
 
-  /** Fails as {@link #alter(Admin, Map, Collection)} would, but changes nothing. */
+  /**
+   * Has the cluster validate a change of settings without applying it, and throws if it is invalid.
+   */
   public void validate(Admin admin, Map<String, String> set, Collection<String> unset) {
     alter(admin, set, unset, new AlterConfigsOptions().validateOnly(true));
   }
@@ -150,9 +153,8 @@ public record ResourceSettings(ConfigResource resource, String owner) {
   }
 
   /**
-   * The same, with settings that the node does not list while they are unset.
-   *
-   * @param unlistedDefaults the defaults of those settings, by name
+   * Returns the settings with their values and origins, including settings that the node does not
+   * list while they are unset. @param unlistedDefaults the defaults of those settings, by name
    */
   public List<Setting> describe(
       Admin admin, List<String> wanted, boolean onlyOwn, Map<String, String> unlistedDefaults) {

@@ -38,7 +38,7 @@ public record TopicSettingView(
 
   private static TopicSettingView of(ResourceSettings settings, ConfigEntry entry) {
     String value = String.valueOf(entry.value());
-    // A newer node may have settings that this one does not know.
+    // A newer node may have settings that this release does not define.
     String defaultValue =
         TopicSettings.definitions().names().contains(entry.name())
             ? TopicSettings.valueOf(entry.name(), Map.of(), Map.of())
@@ -61,7 +61,10 @@ public record TopicSettingView(
         .map(TopicSettingView::inTopicUnits);
   }
 
-  /** Nodes may give in hours or minutes what topics have in milliseconds. */
+  /**
+   * Returns the value of a node's setting in the unit of the matching topic setting, converting
+   * hours and minutes to milliseconds.
+   */
   private static String inTopicUnits(ConfigSynonym synonym) {
     boolean isHours = synonym.name().endsWith(".hours");
     if (!isHours && !synonym.name().endsWith(".minutes")) {

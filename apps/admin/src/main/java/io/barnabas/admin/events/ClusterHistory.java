@@ -13,7 +13,10 @@ import org.apache.kafka.common.Node;
 
 /** The controller's events, of which every broker has a copy. */
 public record ClusterHistory(Responses<EventsReport> responses) {
-  /** A broker that is cut off from the controllers has an old copy, so several are asked. */
+  /**
+   * The number of brokers that are asked for the event history. A broker that is cut off from the
+   * controllers has a stale copy.
+   */
   private static final int COPIES = 3;
 
   public static ClusterHistory read(Reports reports, EventsQuery query) {
@@ -31,7 +34,7 @@ public record ClusterHistory(Responses<EventsReport> responses) {
     return responses.byNode().values().stream().max(Comparator.comparingLong(EventsReport::cursor));
   }
 
-  /** Oldest first. */
+  /** Returns the events in the most recent copy of the history, oldest first. */
   public List<Event> events() {
     return newest().map(EventsReport::events).orElse(List.of());
   }

@@ -35,7 +35,10 @@ public final class EventFeed {
 
   private long clusterCursor;
 
-  /** By partition of {@code __consumer_offsets}. */
+  /**
+   * The position up to which group events have been read, by partition of {@code
+   * __consumer_offsets}.
+   */
   private final Map<Integer, Long> groupCursors = new HashMap<>();
 
   public EventFeed(Reports reports, EventFilter filter) {
@@ -60,12 +63,15 @@ public final class EventFeed {
         all.unknowns());
   }
 
-  /** The oldest events after those of the earlier calls. */
+  /** Returns the next page of events, which follow those that earlier calls returned. */
   public EventList next() {
     return read(PAGE_EVENTS, true);
   }
 
-  /** Asks first and moves the cursors afterwards, so that a failure loses no event. */
+  /**
+   * Reads the latest events or, if {@code follows} is set, those after the cursors. The cursors
+   * advance only after all queries have returned, so that a failure loses no event.
+   */
   private EventList read(int limit, boolean follows) {
     Optional<ClusterHistory> cluster =
         filter.includesCluster()
@@ -125,7 +131,10 @@ public final class EventFeed {
     return new EventList(history.events(), report.filter(EventsReport::more).isPresent(), unknowns);
   }
 
-  /** During a failover, the old and the new coordinator may both report an event. */
+  /**
+   * Merges the brokers' group events and advances the group cursors. Duplicates are dropped,
+   * because during a failover the old and the new coordinator may both report an event.
+   */
   private EventList take(Responses<GroupEventsReport> responses) {
     List<GroupEventsReport> all = List.copyOf(responses.byNode().values());
     all.forEach(each -> each.cursor().forEach((id, at) -> groupCursors.merge(id, at, Math::max)));

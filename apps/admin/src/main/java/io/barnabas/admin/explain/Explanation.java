@@ -47,7 +47,9 @@ public record Explanation(
     return new Builder(subject, timeMs);
   }
 
-  /** The verdict, for the cluster without the problems of its clients. */
+  /**
+   * Returns the verdict, ignoring the problems of clients if this is an explanation of the cluster.
+   */
   public Verdict ownVerdict() {
     return verdicts.map(Verdicts::cluster).orElse(verdict);
   }
@@ -56,7 +58,10 @@ public record Explanation(
     return findings.stream().anyMatch(finding -> finding.is(cause));
   }
 
-  /** Collects the parts. Findings of the same severity keep their order: add the cause first. */
+  /**
+   * Collects the parts of an explanation. Findings of the same severity keep their order, so add a
+   * cause before its effects.
+   */
   public static final class Builder {
     private final String subject;
     private final long timeMs;
@@ -103,7 +108,10 @@ public record Explanation(
       return this;
     }
 
-    /** Adds gaps that could hide a problem, so that the subject does not pass for well. */
+    /**
+     * Records missing information that could hide a problem. If there is any, the verdict is at
+     * best "cannot tell".
+     */
     public Builder cannotTell(Collection<Unknown> gaps) {
       mayHideProblem |= !gaps.isEmpty();
       return unknowns(gaps);
@@ -113,19 +121,25 @@ public record Explanation(
       return cannotTell(List.of(new Unknown(reason, sentence)));
     }
 
-    /** Adds a gap that could hide only a problem of clients. */
+    /**
+     * Records missing information that could hide a problem of clients, but none of the cluster
+     * itself.
+     */
     public Builder cannotTellOfClients(Unknown gap) {
       mayHideClientProblem = true;
       return unknowns(List.of(gap));
     }
 
-    /** Lets the explanation have a verdict for each scope. */
+    /** Makes the explanation give separate verdicts for the cluster and for its clients. */
     public Builder separatingClients() {
       separatesClients = true;
       return this;
     }
 
-    /** Adds gaps. A node that does not respond could hide a problem; a missing ACL is intended. */
+    /**
+     * Records missing information. Only a node that did not respond turns a good verdict into
+     * "cannot tell"; other gaps, such as a missing ACL, are intended.
+     */
     public Builder gaps(Collection<Unknown> gaps) {
       mayHideProblem |= gaps.stream().anyMatch(gap -> gap.reason() == Unknown.Reason.NO_RESPONSE);
       return unknowns(gaps);

@@ -7,16 +7,12 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * One result of an explanation. All texts are whole sentences, and are never markup.
- *
- * @param cause the name of a {@link Cause}
- * @param what the state now
- * @param sinceMs when it began; empty if that is unknown
- * @param why the reason; empty if {@code what} says it all
- * @param details a few lines of evidence, such as the largest topics
- * @param steps what to do, best first
- * @param node the node that has the problem, in an explanation of the cluster
- * @param scope whether the operators or the owners of an application have to act
+ * One statement of an explanation: a problem or a note, with its cause and remedies. All texts are
+ * whole sentences, and are never markup. @param cause the name of a {@link Cause} @param what the
+ * current state @param sinceMs when that state began; empty if unknown @param why the reason; empty
+ * if {@code what} says it all @param details a few lines of evidence, such as the largest topics
+ * @param steps what to do, best first @param node the node that has the problem, in an explanation
+ * of the cluster @param scope whether the operators or the owners of an application have to act
  */
 public record Finding(
     String cause,
@@ -50,7 +46,7 @@ public record Finding(
     return cause.equals(other.name());
   }
 
-  /** Whether something is wrong now. */
+  /** Returns whether the finding is an error or a warning, rather than a note. */
   public boolean isProblem() {
     return severity != Severity.NOTE;
   }

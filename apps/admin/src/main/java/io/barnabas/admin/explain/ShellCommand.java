@@ -11,9 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * A {@code barnabas} command that a user can paste into a shell. Names of groups and clients may
- * hold any character: neither the shell nor the command's parser takes them for anything but names.
- *
- * @param name such as {@code groups describe}
+ * contain any character, so they are quoted to keep the shell and the command's parser from
+ * interpreting them. @param name the subcommand, such as {@code groups describe}
  */
 public record ShellCommand(String name, List<String> arguments, List<String> options) {
   private static final Pattern PLAIN = Pattern.compile("[\\w@%+:,./-][\\w@%+=:,./-]*");
@@ -76,7 +75,10 @@ public record ShellCommand(String name, List<String> arguments, List<String> opt
     return text.append('\'').toString();
   }
 
-  /** Always three digits, so that a digit of the name cannot extend the escape. */
+  /**
+   * Formats a byte as exactly three octal digits, so that a following digit cannot extend the shell
+   * escape.
+   */
   private static String octal(byte value) {
     return Integer.toOctalString(0x200 | Byte.toUnsignedInt(value)).substring(1);
   }

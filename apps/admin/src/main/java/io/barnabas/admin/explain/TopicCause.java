@@ -29,7 +29,10 @@ public enum TopicCause implements Cause {
   COMPARING_REPLICAS(ERROR),
   /** The ISR is below its minimum, and the leader has records above the high watermark. */
   HIGH_WATERMARK_STOPPED(ERROR),
-  /** Only in the list of topics, which does not look for the cause. */
+  /**
+   * The ISR is below min.insync.replicas. Only the list of topics uses this cause, since it does
+   * not look for a more specific one.
+   */
   UNDER_MIN_ISR(ERROR),
   LEADER_SILENT(WARNING),
   /** A node in the ISR does not respond, and no controller can replace it. */
@@ -43,12 +46,12 @@ public enum TopicCause implements Cause {
   LEADER_REASSIGNED(NOTE),
   PREFERRED_ELECTION(NOTE),
   UNCLEAN_ELECTION(NOTE),
-  /** For another reason than those above. */
+  /** The partition's leader changed for a reason that has no cause of its own. */
   LEADER_CHANGED(NOTE),
 
   /** A partition no longer serves acknowledged records, and no operator has accepted that. */
   RECORDS_LOST(ERROR),
-  /** Recovery or a truncation has kept files that a log gave up. */
+  /** Recovery or a truncation has removed files from a log, and kept them for inspection. */
   FILES_SET_ASIDE(NOTE),
 
   RETENTION_NEXT_CHECK(NOTE),

@@ -6,14 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/** The steps that end the waits of offline partitions, for {@code explain} and the status. */
+/**
+ * Builds the advice to end the outage of offline partitions with an unclean election, for {@code
+ * explain} and {@code cluster status}.
+ */
 public final class UncleanElectionAdvice {
   private static final String COMMAND = "cluster elect-unclean";
   private static final int MAX_PARTITIONS = 10;
 
   private UncleanElectionAdvice() {}
 
-  /** One step for each of the first partitions. Each must have a replica on a running node. */
+  /**
+   * Returns a step that suggests an unclean election for each of the first ten partitions. Each
+   * partition must have a replica on a running node.
+   */
   public static List<Step> steps(List<TopicPartition> partitions) {
     List<Step> steps = new ArrayList<>();
     for (TopicPartition id : partitions.stream().limit(MAX_PARTITIONS).toList()) {
@@ -37,7 +43,7 @@ public final class UncleanElectionAdvice {
     return steps;
   }
 
-  /** Whether a step is one of {@link #steps}. */
+  /** Returns whether a step suggests an unclean election. */
   public static boolean includes(Step step) {
     return step.words().filter(command -> command.name().equals(COMMAND)).isPresent();
   }

@@ -25,12 +25,15 @@ public record Unknown(Reason reason, String text) {
     TRUNCATED
   }
 
-  /** The gaps that nodes leave if they give no report. */
+  /** Converts each node that gave no report into an entry of missing information. */
   public static List<Unknown> of(List<MissingNode> missing) {
     return missing.stream().map(node -> new Unknown(reason(node), node.message())).toList();
   }
 
-  /** The gap that a failed request leaves. */
+  /**
+   * Converts a failed request into an entry of missing information, with the error appended to the
+   * sentence.
+   */
   public static Unknown of(String sentence, ApiException failure) {
     return new Unknown(
         failure instanceof AuthorizationException ? Reason.NOT_AUTHORIZED : Reason.NO_RESPONSE,

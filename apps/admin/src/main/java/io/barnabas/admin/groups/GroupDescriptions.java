@@ -34,9 +34,9 @@ public final class GroupDescriptions {
   private GroupDescriptions() {}
 
   /**
-   * Asks the cluster. The members of a streams group have the partitions of their active tasks.
-   *
-   * @throws GroupIdNotFoundException if there is no such group
+   * Describes a consumer, streams or share group as a consumer group. The members of a streams
+   * group have the partitions of their active tasks. @throws GroupIdNotFoundException if there is
+   * no such group
    */
   public static ConsumerGroupDescription of(Admin admin, String name) {
     Set<String> asked = Set.of(name);
@@ -64,7 +64,10 @@ public final class GroupDescriptions {
     }
   }
 
-  /** Empty if the group is not of the asked type, or the cluster has no groups of that type. */
+  /**
+   * Waits for a group's description. Returns empty if the group is not of the requested type, or
+   * the cluster does not support that type.
+   */
   private static <T> Optional<T> find(Map<String, KafkaFuture<T>> responses, String name) {
     try {
       return Optional.of(Blocking.await(responses, name));
@@ -144,7 +147,10 @@ public final class GroupDescriptions {
         .collect(Collectors.groupingBy(topic -> Objects.requireNonNull(readers.get(topic.name()))));
   }
 
-  /** An input topic may have fewer partitions than its subtopology has tasks. */
+  /**
+   * Converts a streams member's active tasks to the partitions that they read. Partitions that do
+   * not exist are left out, since an input topic may have fewer partitions than there are tasks.
+   */
   private static MemberAssignment partitions(
       StreamsGroupMemberAssignment tasks, Map<String, List<TopicDescription>> inputs) {
     Set<TopicPartition> partitions = new HashSet<>();

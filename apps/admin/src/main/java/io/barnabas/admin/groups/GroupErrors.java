@@ -21,7 +21,10 @@ final class GroupErrors {
     return about(group, () -> Blocking.await(response));
   }
 
-  /** The same for a result that takes several requests. */
+  /**
+   * Runs requests about a group, and converts the errors for a missing, non-empty or non-consumer
+   * group into an {@link AdminException} that names it.
+   */
   static <T> T about(String group, Supplier<T> result) {
     try {
       return result.get();

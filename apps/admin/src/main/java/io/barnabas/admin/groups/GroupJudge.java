@@ -5,12 +5,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.GroupType;
 
-/** Tells a list how its groups are. The explanations implement it, and depend on this package. */
+/**
+ * Supplies the health of each group in a list. It is an interface because the explain packages,
+ * which implement it, depend on this package.
+ */
 public interface GroupJudge {
   GroupHealth of(String group, GroupType type, int coordinator, OptionalLong lag);
 
   interface Source {
-    /** Looks at these groups, which are among those that the query selects. */
+    /** Examines the health of these groups, which must be among those that the query selects. */
     GroupJudge examine(GroupsQuery query, Set<String> groups);
   }
 }

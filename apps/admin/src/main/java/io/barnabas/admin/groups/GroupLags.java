@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 
 /** The lag of several groups, from one round of Kafka's own requests. */
 final class GroupLags {
-  /** The most groups in one round. */
+  /** The maximum number of groups whose lag is read with one set of requests. */
   static final int MAX_GROUPS = 200;
 
   private final Map<String, ShareOffsets> queues;
@@ -28,8 +28,7 @@ final class GroupLags {
   private final UnreadRecords unread;
 
   /**
-   * Asks the coordinators and the leaders.
-   *
+   * Reads the groups' offsets from their coordinators, and the partitions' ends from their leaders.
    * @param topic counts only the lag in this topic
    */
   GroupLags(Admin admin, NodeClient client, Map<String, GroupType> groups, Optional<String> topic) {
@@ -54,7 +53,10 @@ final class GroupLags {
     unread = UnreadRecords.read(admin, client, lowest.keySet(), Set.of(), lowest);
   }
 
-  /** As in {@link GroupView}; empty without a committed offset in a partition with a leader. */
+  /**
+   * Returns a group's total lag in records, or empty if it has no committed offset in a partition
+   * with a leader.
+   */
   OptionalLong of(String group) {
     Map<TopicPartition, Long> offsets = committed.getOrDefault(group, Map.of());
     ShareOffsets queue = queues.getOrDefault(group, ShareOffsets.NONE);

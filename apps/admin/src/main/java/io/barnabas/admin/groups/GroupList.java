@@ -26,11 +26,9 @@ import org.apache.kafka.common.GroupType;
 
 /**
  * A page of groups with their lag. The coordinators summarize all groups; only those of the page
- * cost requests to the leaders of their partitions.
- *
- * @param total the matching groups on all pages
- * @param omitted further ones, which a coordinator's report had no room for. A search finds them
- * @param missing the nodes whose groups are not listed
+ * cost requests to the leaders of their partitions. @param total the number of matching groups on
+ * all pages @param omitted the number of further groups that did not fit into a coordinator's
+ * report. A search finds them @param missing the nodes whose groups are not listed
  */
 public record GroupList(int total, List<Row> groups, int omitted, List<MissingNode> missing) {
   private static final int DEFAULT_LIMIT = 50;
@@ -59,13 +57,10 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
       OptionalInt limit) {}
 
   /**
-   * A group.
-   *
-   * @param topics the first few by name
-   * @param lag as in {@link GroupView}; empty without a committed offset in a partition with a
-   *     leader
-   * @param trend of the lag in all topics
-   * @param recentRebalances in the last ten minutes
+   * One group in the list. @param topics the first few of its topics, by name @param lag the total
+   * lag in records; empty without a committed offset in a partition with a leader @param trend the
+   * trend of the lag in all topics @param recentRebalances the number of rebalances in the last ten
+   * minutes
    */
   public record Row(
       String group,
@@ -89,7 +84,10 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
       return GroupType.parse(summary.type());
     }
 
-    /** Groups that are no longer used must not bury those whose members have a problem. */
+    /**
+     * Returns the group's sort rank by health, lowest for the worst. Groups without members rank
+     * after active ones of the same severity, so that unused groups do not hide real problems.
+     */
     int rank(GroupJudge judge) {
       GroupHealth health =
           judge.of(group(), type(), coordinator, OptionalLong.of(summary.sampledLag()));

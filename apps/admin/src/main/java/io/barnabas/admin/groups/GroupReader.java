@@ -85,8 +85,9 @@ final class GroupReader {
   }
 
   /**
-   * Kafka Streams deletes what it has committed. If it did both after the offsets were read, the
-   * log start would seem to have passed them.
+   * Returns the committed offsets, and reads again those that are below the log start offset. Kafka
+   * Streams deletes records after committing them, so an offset that was read a moment earlier can
+   * falsely appear out of range.
    */
   private Map<TopicPartition, Long> notOvertaken(Map<TopicPartition, Long> before) {
     List<TopicPartition> overtaken =
@@ -219,7 +220,7 @@ final class GroupReader {
         more.flatMap(GroupReport.Member::awaited));
   }
 
-  /** The age of the first unread record, in the partitions with the most lag. */
+  /** Returns the age of the first unread record for each of the partitions with the most lag. */
   private Map<TopicPartition, Long> agesMs() {
     Map<String, Map<Integer, Long>> offsets = new HashMap<>();
     committed.keySet().stream()

@@ -9,14 +9,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A rebalance, from its cause until the group was stable again.
- *
- * @param generation the generation or epoch that it led to, or that the group has while it runs
- * @param text the cause in words
- * @param member that caused it
- * @param clientReason that member's own words (KIP-800)
- * @param durationMs empty while it runs
- * @param late the member that it last waited for
+ * One rebalance of a group, from its cause until the group was stable again. @param generation the
+ * generation or epoch that it led to, or that the group has while it runs @param text the cause in
+ * words @param member the member that caused it @param clientReason the reason that this member
+ * sent (KIP-800) @param durationMs empty while it runs @param late the member that it last waited
+ * for
  */
 public record GroupRebalance(
     long timeMs,
@@ -28,7 +25,10 @@ public record GroupRebalance(
     OptionalLong durationMs,
     Optional<MemberName> late) {
 
-  /** The rebalances in a group's events, newest first. Overlapping ones share their end. */
+  /**
+   * Extracts the rebalances from a group's events, newest first. Overlapping rebalances end at the
+   * same event.
+   */
   static List<GroupRebalance> of(String group, List<GroupEvent> events) {
     List<GroupRebalance> rebalances = new ArrayList<>();
     Optional<GroupEvent> end = Optional.empty();

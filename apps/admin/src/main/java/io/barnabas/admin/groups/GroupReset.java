@@ -26,16 +26,18 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 /** New offsets for a group, planned or committed. Those of a share group are start offsets. */
 public record GroupReset(
     String group, @Json.Ignore boolean isShare, boolean isExecuted, List<Partition> partitions) {
-  /** The committed offset of a partition, and the offset that replaces it. */
+  /**
+   * The reset of one partition: its committed offset, the new offset ({@code then}) and its end
+   * offset.
+   */
   public record Partition(
       @Json.Inline TopicPartition id, OptionalLong committed, long then, long end) {}
 
   /**
-   * Finds the new offsets. Commits nothing.
-   *
-   * @param choices as {@link PartitionChoice} parses them; empty for all with a committed offset
-   * @param choicesName where the user gives them, for an error message
-   * @throws AdminException if the group has members
+   * Computes the new offsets of a reset, without committing them. @param choices the partitions, as
+   * {@link PartitionChoice} parses them; empty for all with a committed offset @param choicesName
+   * the option or field for the choices, for an error message @throws AdminException if the group
+   * has members
    */
   public static GroupReset plan(
       Admin admin, String group, List<String> choices, String choicesName, OffsetReset reset) {
@@ -58,9 +60,8 @@ public record GroupReset(
   }
 
   /**
-   * The same plan, which creates a share group if the group is missing.
-   *
-   * @throws AdminException if the group exists with another type
+   * Returns this plan marked as a share group's, so that executing it creates a share group if the
+   * group is missing. @throws AdminException if the group exists with another type
    */
   public GroupReset ofShareGroup(Admin admin) {
     if (!isShareWithoutMembers(admin, group).orElse(true)) {
@@ -73,7 +74,10 @@ public record GroupReset(
     return isShare ? ShareOffsets.read(admin, group).starts() : GroupView.committed(admin, group);
   }
 
-  /** Whether it is a share group; empty if it is missing. Refuses a group with members. */
+  /**
+   * Returns whether the group is a share group, or empty if it does not exist. Throws if the group
+   * has members.
+   */
   private static Optional<Boolean> isShareWithoutMembers(Admin admin, String group) {
     try {
       ConsumerGroupDescription described = GroupDescriptions.of(admin, group);
@@ -89,9 +93,8 @@ public record GroupReset(
   }
 
   /**
-   * An earlier plan, if the group is still as it was then.
-   *
-   * @throws AdminException if it has members, or other committed offsets
+   * Rebuilds a previewed reset, after checking that the group has not changed since. @throws
+   * AdminException if the group has members, or other committed offsets
    */
   public static GroupReset ifUnchanged(Admin admin, String group, List<Partition> partitions) {
     boolean isShare = isShareWithoutMembers(admin, group).orElse(false);

@@ -18,14 +18,13 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.errors.ApiException;
 
-/** Adds the lag and the health to Kafka's list of groups, as far as the nodes tell them. */
+/** Adds the lag and the health to Kafka's list of groups, as far as the nodes report them. */
 public final class GroupTable {
   private GroupTable() {}
 
   /**
-   * A group.
-   *
-   * @param lag as in {@link GroupList.Row}
+   * One group in the table. @param lag the total lag in records; empty without a committed offset
+   * in a partition with a leader
    */
   public record Row(
       @Json.Inline Groups.Summary summary, OptionalLong lag, @Json.Inline GroupHealth health) {}

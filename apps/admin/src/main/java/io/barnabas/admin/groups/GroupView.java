@@ -23,18 +23,14 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * A group: its members, and its progress in the topics that it reads or has committed offsets for.
- *
- * @param lag the sum over the partitions with a committed offset and a leader
- * @param members by their ids
- * @param recordsWithoutCommit the records of the other partitions, which the lag leaves out
- * @param generation or epoch
- * @param lagMs the highest of the partitions
- * @param samples the last hour of the lag in offsets, oldest first
- * @param transactions those that hold up partitions with unread records
- * @param rebalances the recent ones, newest first
- * @param missing the nodes that gave no report. Of them, only Kafka's own data is known
- * @param queue of a share group. Its start offsets count as committed, its lag is its unfinished
- *     records, and its partitions have no owner
+ * @param lag the sum over the partitions with a committed offset and a leader @param members sorted
+ * by ID @param recordsWithoutCommit the records of the other partitions, which the lag leaves out
+ * @param generation the group's generation or epoch @param lagMs the greatest age of a partition's
+ * first unread record @param samples the last hour of the lag in offsets, oldest first @param
+ * transactions the open transactions that hold up partitions with unread records @param rebalances
+ * the recent ones, newest first @param missing the nodes that gave no report, so that only the data
+ * of Kafka's own APIs is known from them @param queue present for a share group. Its start offsets
+ * count as committed, its lag is its unfinished records, and its partitions have no owner
  */
 public record GroupView(
     String group,
@@ -56,10 +52,8 @@ public record GroupView(
     @Json.OmitEmpty Optional<QueueView> queue,
     @Json.Ignore Optional<GroupReport> report) {
   /**
-   * A member.
-   *
-   * @param lastCommitMs the last commit for any partition that it owns
-   * @param awaited what a running rebalance waits for from it
+   * One member of a group. @param lastCommitMs the time of the last commit for any partition that
+   * it owns @param awaited what a running rebalance waits for from this member
    */
   public record Member(
       String member,
@@ -96,9 +90,8 @@ public record GroupView(
   public record Sample(long timeMs, long lag) {}
 
   /**
-   * Asks the cluster for a group.
-   *
-   * @throws AdminException if there is no such group
+   * Reads a group's members, offsets and lag from the cluster. @throws AdminException if there is
+   * no such group
    */
   public static GroupView read(Admin admin, NodeClient client, Reports reports, String name) {
     return new GroupReader(

@@ -10,7 +10,10 @@ import java.util.Optional;
 
 /** Sentences about a group, for its description and its explanation. */
 public final class GroupWords {
-  /** A transaction that is open for less than this is the ordinary work of its producer. */
+  /**
+   * An open transaction is reported as holding up a group only after this time. Shorter ones are
+   * normal.
+   */
   public static final long LONG_TRANSACTION_MS = 5_000;
 
   public static final String INCOMPLETE_QUEUE =

@@ -20,7 +20,9 @@ public final class Groups {
   /** A group as its coordinator lists it. The protocol may be empty. */
   public record Summary(String group, GroupType type, String protocol, GroupState state) {}
 
-  /** The groups by name. An empty set filters nothing out. */
+  /**
+   * Lists the groups in these states and of these types, sorted by name. An empty set matches all.
+   */
   public static List<Summary> list(Admin admin, Set<GroupState> states, Set<GroupType> types) {
     ListGroupsOptions options = new ListGroupsOptions().inGroupStates(states).withTypes(types);
     return Blocking.await(admin.listGroups(options).all()).stream()

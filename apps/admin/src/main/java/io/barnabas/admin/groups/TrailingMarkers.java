@@ -23,23 +23,35 @@ import org.jspecify.annotations.Nullable;
  * gets them.
  */
 final class TrailingMarkers {
-  /** The last version that names topics by their names. */
+  /** The newest Fetch version that identifies topics by name rather than by ID. */
   private static final short FETCH_VERSION = 12;
 
-  /** Enough for one marker. Of a larger batch, a leader sends at most one in each response. */
+  /**
+   * The fetch size for each partition, enough for one transaction marker. A leader sends at most
+   * one larger batch in each response.
+   */
   private static final int MARKER_BYTES = 128;
 
-  /** Bounds the requests to a leader. Markers before these count as records. */
+  /**
+   * The maximum number of markers counted per partition, which bounds the requests to a leader.
+   * Earlier markers count as records.
+   */
   private static final int MOST_MARKERS = 100;
 
   private static final int LIMIT_MS = 3_000;
 
   private TrailingMarkers() {}
 
-  /** The offsets of a partition to look at, from the first to behind the last. */
+  /**
+   * The offsets of a partition that are searched for markers, from {@code from} to the exclusive
+   * {@code end}, and its leader.
+   */
   record Range(Node leader, long from, long end) {}
 
-  /** The markers at the end of each range that has some, as far as the leaders respond. */
+  /**
+   * Returns the number of consecutive transaction markers at the end of each range. Partitions
+   * without any, or whose leader does not respond, are left out.
+   */
   static Map<TopicPartition, Long> count(NodeClient client, Map<TopicPartition, Range> ranges) {
     Map<TopicPartition, Long> counts = new HashMap<>();
     for (Node leader : ranges.values().stream().map(Range::leader).collect(Collectors.toSet())) {

@@ -34,10 +34,9 @@ record UnreadRecords(
     Map<TopicPartition, Long> markers) {
 
   /**
-   * Asks the leaders.
-   *
-   * @param wholeTopics adds all partitions of these topics to the known ones
-   * @param committed the lowest offsets from which records will be counted
+   * Reads the partitions' offsets and trailing transaction markers from their leaders. @param
+   * wholeTopics adds all partitions of these topics to the known ones @param committed the lowest
+   * offsets from which records will be counted
    */
   static UnreadRecords read(
       Admin admin,
@@ -76,8 +75,9 @@ record UnreadRecords(
   }
 
   /**
-   * The offsets behind the committed one, or all offsets without a commit. Deleted records do not
-   * count, nor do markers at the end. Empty if the partition has no leader.
+   * Returns a partition's lag: the offsets from the committed one to the end, or all offsets
+   * without a commit. Deleted records and trailing transaction markers do not count. Empty if the
+   * partition has no leader.
    */
   OptionalLong count(TopicPartition id, Map<TopicPartition, Long> committed) {
     Long end = ends.get(id);
@@ -86,7 +86,10 @@ record UnreadRecords(
         : OptionalLong.of(Math.max(0, end - markers.getOrDefault(id, 0L) - next(id, committed)));
   }
 
-  /** A fetch without the operation Read would be refused, and audited as a refusal. */
+  /**
+   * Adds the topic's partitions to {@code all}, and to {@code readable} those that have a leader
+   * and that the user may read. A fetch of the others would be refused and audited.
+   */
   private static void add(
       TopicDescription topic, Set<TopicPartition> all, Map<TopicPartition, Node> readable) {
     Set<AclOperation> allowed = topic.authorizedOperations();

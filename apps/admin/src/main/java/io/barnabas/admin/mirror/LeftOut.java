@@ -139,7 +139,10 @@ record LeftOut(Admin source, Admin here) {
     }
   }
 
-  /** Quotas are copied if they can be read. */
+  /**
+   * Checks that the source's quotas can be read, and throws if not. It returns no notes, because
+   * readable quotas are all copied.
+   */
   private List<Note> quotas() {
     var _ = Blocking.await(source.describeClientQuotas(ClientQuotaFilter.all()).entities());
     return List.of();

@@ -18,9 +18,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * What a mirror would copy. Finding it out changes nothing on either side.
- *
- * @param problems what keeps selected topics from being copied
+ * A preview of what a mirror would copy. Making it changes nothing in either cluster. @param
+ * problems what keeps selected topics from being copied
  */
 public record MirrorCheck(
     int topics,
@@ -34,10 +33,8 @@ public record MirrorCheck(
           + " records of these topics before they are copied";
 
   /**
-   * Asks both clusters.
-   *
-   * @param fetcher a client of the source
-   * @param bytesPerSecond the rate limit of each node; 0 for none
+   * Previews a mirror by querying the source and this cluster. @param fetcher a client of the
+   * source @param bytesPerSecond the rate limit of each node; 0 for none
    */
   public static MirrorCheck of(
       Admin source, NodeClient fetcher, Admin here, String regex, long bytesPerSecond) {

@@ -42,7 +42,7 @@ public record MirrorControl(Reports reports) {
                 .noneMatch(it -> it.promotion() == MirrorsReport.Promotion.PLANNED));
   }
 
-  /** Returns the mirror as it was. */
+  /** Deletes a mirror, and returns its state from before the deletion. */
   public MirrorView delete(String name) {
     MirrorView before = Mirrors.named(reports, name);
     List<MirrorView> _ = send(new MirrorRequest.Delete(name), List::isEmpty);

@@ -42,10 +42,9 @@ public record MirrorView(
       Set.of(Kind.SOURCE, Kind.PROMOTION, Kind.LATE_WRITE);
 
   /**
-   * Both are empty unless every partition is measured.
-   *
-   * @param lagRecords the sum over the partitions
-   * @param lagMs the greatest of a partition
+   * The lag of a mirror or a mirrored topic behind the source. Both values are empty unless every
+   * partition is measured. @param lagRecords the sum over the partitions @param lagMs the greatest
+   * lag of any partition
    */
   public record Lag(Optional<Long> lagRecords, Optional<Long> lagMs) {
     private static final Lag NONE = of(0, 0);
@@ -61,7 +60,7 @@ public record MirrorView(
           lagMs.flatMap(mine -> other.lagMs.map(its -> Math.max(mine, its))));
     }
 
-    /** Such as {@code 1,200 records, 3 s}. */
+    /** Formats the lag, such as {@code 1,200 records, 3 s}, or returns "unknown". */
     public String inWords() {
       return lagRecords
           .map(it -> Amounts.count(it, "record") + ", " + Amounts.duration(lagMs.orElseThrow()))
@@ -70,9 +69,8 @@ public record MirrorView(
   }
 
   /**
-   * A read-only topic.
-   *
-   * @param failing the partitions whose last fetch failed
+   * A mirrored topic that is still read-only. @param failing the number of partitions whose last
+   * fetch from the source failed
    */
   public record Topic(
       String name,
@@ -106,20 +104,17 @@ public record MirrorView(
   }
 
   /**
-   * A topic that has become writable.
-   *
-   * @param endOffsets of each partition at that time
+   * A mirrored topic that has been promoted, and so is writable. @param endOffsets the end offset
+   * of each partition at the promotion
    */
   public record Promoted(String name, List<Long> endOffsets) {}
 
-  /** A partition that is no longer copied. The sentence has the way out. */
+  /** A partition that the mirror no longer copies. The sentence says how to resolve that. */
   public record Stopped(String topic, int partition, String cause, String sentence) {}
 
   /**
-   * Puts the nodes' reports together.
-   *
-   * @param all the mirror's topics in the newest report
-   * @param leaders what each node has reported, by topic
+   * Builds the view of one mirror from the nodes' reports. @param all the mirror's topics in the
+   * newest report @param leaders what each node has reported, by topic
    */
   static MirrorView of(MirrorState mirror, List<TopicState> all, Map<String, List<Led>> leaders) {
     List<Topic> topics = new ArrayList<>();
@@ -154,7 +149,10 @@ public record MirrorView(
         mirror.notes().stream().filter(it -> !NOT_LEFT_OUT.contains(it.kind())).toList());
   }
 
-  /** As if this were the mirror's only topic. */
+  /**
+   * Returns a view of this mirror that is restricted to one topic, with that topic's lag and
+   * stopped partitions.
+   */
   public MirrorView with(Topic only) {
     return new MirrorView(
         name,

@@ -25,9 +25,8 @@ import java.util.regex.PatternSyntaxException;
 /** The mirrors of a cluster, by the newest metadata that a broker has. */
 public record Mirrors(List<MirrorView> mirrors) {
   /**
-   * Asks all brokers.
-   *
-   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
+   * Reads the selected mirrors from all brokers. @throws RuntimeException if no broker reports; see
+   * {@link Responses#orThrow}
    */
   public static Mirrors read(Reports reports, MirrorsQuery query) {
     Responses<MirrorsReport> responses = reports.askAll(query);
@@ -35,7 +34,10 @@ public record Mirrors(List<MirrorView> mirrors) {
     return of(reports, query, responses);
   }
 
-  /** Asks some brokers. There are no mirrors if none of them reports. */
+  /**
+   * Reads the selected mirrors from the given brokers. The result is empty, rather than an error,
+   * if none of them reports.
+   */
   public static Mirrors readFrom(Reports reports, Collection<Integer> nodes, MirrorsQuery query) {
     return of(reports, query, reports.ask(nodes, query));
   }
@@ -51,7 +53,10 @@ public record Mirrors(List<MirrorView> mirrors) {
         .orElseThrow(() -> new AdminException("There is no mirror %s.".formatted(name)));
   }
 
-  /** The topics whose whole names match, without the internal ones. */
+  /**
+   * Returns a predicate for the topic names that match the regular expression in full, excluding
+   * internal topics.
+   */
   static Predicate<String> selection(String regex) {
     try {
       return Pattern.compile(regex).asMatchPredicate().and(name -> !MirrorRules.isInternal(name));

@@ -18,12 +18,16 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a partition from both clusters in step. Retention and compaction run at different times on
- * the two sides. So a record may be missing on one side if that log now starts after it, or if that
- * log is compacted and the record is a tombstone or has a successor with its key.
+ * Compares a partition's records in a mirror and its source, offset by offset. Retention and
+ * compaction run at different times on the two sides. So a record may be missing on one side if
+ * that log now starts after it, or if that log is compacted and the record is a tombstone or has a
+ * later record with its key (a successor).
  */
 final class PartitionComparison {
-  /** About 20 MiB for each side. */
+  /**
+   * The maximum number of keys tracked for records that only one side has. That takes about 20 MiB
+   * for each side.
+   */
   private static final int MAX_FOLLOWED_KEYS = 200_000;
 
   /** The partition in one cluster, with its offsets when the comparison began. */
@@ -31,10 +35,8 @@ final class PartitionComparison {
       OffsetReader reader, boolean mayCompact, long start, long lastStable, long highWatermark) {}
 
   /**
-   * One side.
-   *
-   * @param unmatched the offsets of the records that only this side has and that still lack a
-   *     successor, by the hash of their keys
+   * The source or the mirror in a comparison. @param unmatched the offsets of the records that only
+   * this side has, and for whose keys no later record was found yet, by the hash of their keys
    */
   private record Side(String name, Log log, Map<Long, Long> unmatched) {}
 
@@ -55,9 +57,8 @@ final class PartitionComparison {
   }
 
   /**
-   * Compares up to the first difference.
-   *
-   * @param promotedAt the end offset when the topic became writable
+   * Compares the partition in both clusters, and stops at the first difference. @param promotedAt
+   * the end offset when the topic became writable
    */
   Verification.Partition run(OptionalLong promotedAt) {
     long from = Math.max(source.log().start(), mirror.log().start());
@@ -139,7 +140,10 @@ final class PartitionComparison {
     }
   }
 
-  /** A successor may lie beyond the compared range, on either side. */
+  /**
+   * Returns a difference if a record that only one side has cannot be explained by compaction. Both
+   * logs are first searched beyond the compared range for a later record with its key.
+   */
   private Optional<String> withoutSuccessor() {
     if (!hasUnmatched()) {
       return Optional.empty();

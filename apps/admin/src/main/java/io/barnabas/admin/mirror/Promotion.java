@@ -32,15 +32,14 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The promotion of some topics of a mirror. The active controller carries it out.
- *
- * @param topics those that were read-only when it was planned
- * @param lagRecords as far as it is known
- * @param behind the partitions that lag, have an open transaction, or do not know the source's end
- * @param completeUntilMs the topics have all that the source had at this time; empty if a leader
- *     has not heard from the source, or is behind and has copied nothing itself
- * @param unresolved the partitions that have stopped because a transaction's outcome is unknown
- * @param leftOut the mirror's notes, from after the promotion if it is executed
+ * A planned or executed promotion, which makes topics of a mirror writable. The active controller
+ * performs it. @param topics the topics that were read-only when it was planned @param lagRecords
+ * their total lag, as far as it is known @param behind the partitions that lag, have an open
+ * transaction, or have no known source end offset @param completeUntilMs the topics have all that
+ * the source had at this time; empty if a leader has had no response from the source, or is behind
+ * and has copied nothing itself @param unresolved the partitions that have stopped because a
+ * transaction's outcome is unknown @param leftOut the mirror's notes, from after the promotion if
+ * it is executed
  */
 public record Promotion(
     String mirror,
@@ -56,7 +55,10 @@ public record Promotion(
   private static final int TOPICS_PER_REQUEST = 4_000;
   private static final long PAUSE_MS = 250;
 
-  /** A leader reports no lag for this long after its last response from the source. */
+  /**
+   * A leader reports no lag for this long after its last response from the source, so the real lag
+   * may be this much greater.
+   */
   private static final long FRESH_MS = 2_000;
 
   /**
@@ -76,10 +78,9 @@ public record Promotion(
       boolean ignoresMissedTombstones, OffsetChoice offsetChoice, boolean abortsUnresolved) {}
 
   /**
-   * Changes nothing.
-   *
-   * @throws AdminException if the expression selects none of the mirror's topics, or if a planned
-   *     promotion would leave a selected one without a copy
+   * Previews the promotion of the mirror's topics that match the expression, without changing
+   * anything. @throws AdminException if the expression selects none of the mirror's topics, or if a
+   * planned promotion would leave a selected one without a copy
    */
   public static Promotion plan(Reports reports, MirrorView view, String regex, boolean isForced) {
     Predicate<String> isWanted = Mirrors.selection(regex);
@@ -127,7 +128,10 @@ public record Promotion(
         view.leftOut());
   }
 
-  /** Leaves out the topics of the {@link #unresolved} partitions. */
+  /**
+   * Returns this plan without the topics that have a partition stopped at a transaction of unknown
+   * outcome.
+   */
   public Promotion withoutUnresolved() {
     Set<String> held = Set.copyOf(unresolved.stream().map(TopicPartition::topic).toList());
     List<Behind> others = behind.stream().filter(it -> !held.contains(it.id().topic())).toList();
@@ -175,7 +179,10 @@ public record Promotion(
     return Optional.of(askedMs - lagMs - FRESH_MS);
   }
 
-  /** A leader that has taken over a copy which is behind counts its lag only from then on. */
+  /**
+   * Returns whether the leader's lag in time is reliable. A new leader that has taken over a
+   * lagging copy counts the lag only from its election, until it has copied something itself.
+   */
   private static boolean knowsLagMs(MirrorPartition led) {
     return led.lagRecords().isPresent()
         && led.copy()
@@ -183,7 +190,10 @@ public record Promotion(
             .isPresent();
   }
 
-  /** A leader knows of a stop before the metadata has it. */
+  /**
+   * Returns the partitions that have stopped because a transaction's outcome is unknown. It also
+   * uses the leaders' reports, which show a stop before the metadata does.
+   */
   private static List<TopicPartition> unresolved(
       MirrorView view,
       List<MirrorView.Topic> topics,
@@ -239,10 +249,9 @@ public record Promotion(
   }
 
   /**
-   * Returns when the topics are writable. Safe to repeat.
-   *
-   * @param progress takes each new sentence on what the promotion waits for
-   * @throws AdminException if the time runs out, which does not end the promotion
+   * Starts the promotion, and blocks until the topics are writable. It is safe to repeat. @param
+   * progress receives each new sentence on what the promotion waits for @throws AdminException if
+   * the time runs out, which does not end the promotion
    */
   public Promotion execute(
       Reports reports, Options options, Duration limit, Consumer<String> progress) {
@@ -300,7 +309,10 @@ public record Promotion(
                         .allMatch(it -> it.isPromoting() || !names.contains(it.name())));
   }
 
-  /** Empty when all topics are promoted. */
+  /**
+   * Returns a sentence on what the promotion still waits for, or empty once all topics are
+   * promoted. Throws if it was cancelled.
+   */
   private Optional<String> waitsFor(Reports reports) {
     MirrorView view = Mirrors.named(reports, mirror);
     Set<String> left = new TreeSet<>(topics);

@@ -51,7 +51,10 @@ public record Verification(
   /** The clients of one cluster. The reader's consumer has {@link #consumerSettings}. */
   public record Clients(Admin admin, OffsetReader reader) {}
 
-  /** Only committed records are comparable: compaction also removes aborted ones. */
+  /**
+   * Returns the consumer settings for comparing a mirror with its source. They use read_committed,
+   * because compaction may have removed aborted records on one side.
+   */
   public static Map<String, String> consumerSettings() {
     Map<String, String> settings = new HashMap<>(OffsetReader.SETTINGS);
     settings.put("isolation.level", "read_committed");
@@ -61,9 +64,8 @@ public record Verification(
   }
 
   /**
-   * Reads the selected topics from both clusters.
-   *
-   * @throws AdminException if the expression selects none of the mirror's topics
+   * Compares the records of the selected topics in the source and the mirror. @throws
+   * AdminException if the expression selects none of the mirror's topics
    */
   public static Verification of(MirrorView view, String regex, Clients source, Clients mirror) {
     Predicate<String> isWanted = Mirrors.selection(regex);
@@ -90,7 +92,10 @@ public record Verification(
         partitions);
   }
 
-  /** The mirror's offsets are read first, so that the source's are never older. */
+  /**
+   * Compares each partition of a topic in both clusters. The mirror's offsets are read first, so
+   * that the source's are never older.
+   */
   private static List<Partition> compare(
       String topic, List<Long> promotedAt, Clients source, Clients mirror) {
     Logs here = Logs.read(mirror, topic);

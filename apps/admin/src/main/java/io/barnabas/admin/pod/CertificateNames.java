@@ -24,13 +24,15 @@ public record CertificateNames(List<String> hostNames, List<InetAddress> address
 
   private static final Pattern COMMON_NAME = Pattern.compile("(?:^|(?<!\\\\)[,+])CN=([^,+]+)");
 
-  /** Copies the lists. */
   public CertificateNames {
     hostNames = List.copyOf(hostNames);
     addresses = List.copyOf(addresses);
   }
 
-  /** The common name counts only if the certificate has no DNS name. */
+  /**
+   * Reads the host names and IP addresses for which a certificate is valid. The common name counts
+   * only if the certificate has no DNS name.
+   */
   public static CertificateNames of(X509Certificate certificate)
       throws CertificateParsingException {
     List<String> hostNames = new ArrayList<>();

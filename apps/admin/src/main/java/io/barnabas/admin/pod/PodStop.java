@@ -13,22 +13,28 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Delays the stop of a deleted pod until the cluster can do without its node. A pod first takes its
- * {@link StopClaim}, then looks for the claims of other pods, and only then checks the cluster. Of
- * two pods that do this together, at least one finds the other's claim and tries again later. Not
- * thread-safe.
+ * Delays the stop of a deleted pod until the cluster can do without its node. A pod first acquires
+ * its {@link StopClaim}, which announces that it is stopping, then checks for the claims of other
+ * pods, and only then checks the cluster. Of two pods that do this together, at least one finds the
+ * other's claim and tries again later. Not thread-safe.
  */
 public final class PodStop {
   private static final String READY_REQUEST =
       "GET /ready HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
   private static final Duration READY_LIMIT = Duration.ofSeconds(10);
 
-  /** A busy node may miss a request, or be fenced for some seconds. */
+  /**
+   * How many readiness checks must fail before the node counts as not serving. A busy node may miss
+   * a request, or be fenced for some seconds.
+   */
   private static final int READY_ATTEMPTS = 5;
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** Pods that have found each other's claims must not try again at the same time. */
+  /**
+   * The maximum random delay before a retry, so that two pods that blocked each other do not retry
+   * at the same time.
+   */
   private static final int MAX_JITTER_MS = 4_000;
 
   private final World world;
@@ -60,7 +66,7 @@ public final class PodStop {
     List<InetAddress> addresses(String host) throws UnknownHostException;
   }
 
-  /** Why the wait has ended. The chart's stop.sh reads these names. */
+  /** Why a pod has ended its wait to stop. The chart's stop.sh reads these names. */
   public enum Decision {
     /** The cluster can do without the node, and the pod has its claim. */
     SAFE,
@@ -71,10 +77,8 @@ public final class PodStop {
   }
 
   /**
-   * Prepares the wait.
-   *
-   * @param cluster checks whether the node may stop now; may throw if the cluster does not respond
-   * @param log takes sentences for the pod's log
+   * Prepares a pod's wait until its node may stop. @param cluster checks whether the node may stop
+   * now; may throw if the cluster does not respond @param log receives sentences for the pod's log
    */
   public PodStop(
       World world,
@@ -90,7 +94,10 @@ public final class PodStop {
     claim = new StopClaim(world, pod.claim());
   }
 
-  /** Returns when the node is to stop. A check that has begun within the limit is completed. */
+  /**
+   * Blocks until the node should stop, and returns the reason. A check that has begun within the
+   * limit is completed.
+   */
   public Decision await(Duration limit) {
     Decision decision = decide(limit);
     String outcome =
@@ -134,7 +141,10 @@ public final class PodStop {
     return Decision.REMOVED;
   }
 
-  /** The second lookup of the Service rules out that the name server was down for the first. */
+  /**
+   * Returns whether the node's Kubernetes Service was deleted: its name does not resolve although
+   * DNS works. The second lookup rules out that DNS was down during the first.
+   */
   private boolean isRemoved() {
     return !resolves(pod.serviceHost()) && resolves(pod.apiHost()) && !resolves(pod.serviceHost());
   }
@@ -158,7 +168,10 @@ public final class PodStop {
     return false;
   }
 
-  /** Returns a sentence for each reason not to stop now. */
+  /**
+   * Acquires this pod's stop claim, checks the other pods and the cluster, and returns a sentence
+   * for each reason not to stop now.
+   */
   private List<String> claimAndCheck() {
     try {
       claim.acquire();

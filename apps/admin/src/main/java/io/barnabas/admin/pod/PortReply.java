@@ -16,7 +16,7 @@ enum PortReply {
   EXPECTED,
   /** The connection stayed open for the whole time limit, without a complete response. */
   SILENT,
-  /** The connection failed or was closed, or the response is another one. */
+  /** The connection failed or was closed, or the response is not the expected text. */
   OTHER;
 
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);

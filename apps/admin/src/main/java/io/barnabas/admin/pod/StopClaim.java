@@ -25,14 +25,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class StopClaim {
   /**
-   * The client writes first, because some sidecars connect to the target only after that. The
-   * chart's stop-fallback.sh has the same request and response.
+   * The line by which a pod asks another whether it is stopping. The client writes first, because
+   * some sidecars connect to the target only after that. The chart's stop-fallback.sh has the same
+   * request and response.
    */
   private static final String REQUEST = "Is this pod stopping?\n";
 
   private static final String RESPONSE = "stopping\n";
 
-  /** Longer than the ten seconds for which a sidecar tries to reach a pod that is gone. */
+  /**
+   * How long to wait for another pod's response. It exceeds the ten seconds for which a sidecar
+   * tries to reach a pod that is gone.
+   */
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(15);
 
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(2);

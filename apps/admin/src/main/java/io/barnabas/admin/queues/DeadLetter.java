@@ -14,9 +14,8 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> record) {
   private static final String PREFIX = "__dlq.errors.";
 
   /**
-   * The place of the record that failed.
-   *
-   * @param topicId empty in a dead letter that Kafka wrote
+   * The partition and offset of the original record that a dead letter stands for. @param topicId
+   * empty in a dead letter that Kafka wrote
    */
   record Source(TopicPartition id, long offset, Optional<String> topicId) {}
 
@@ -24,7 +23,10 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> record) {
     return header("group").equals(Optional.of(group));
   }
 
-  /** Empty if a header is missing or malformed. */
+  /**
+   * Returns the position of the original record from the dead letter's headers, or empty if a
+   * header is missing or malformed.
+   */
   Optional<Source> source() {
     Optional<String> topic = header("topic").filter(Topic::isValid);
     Optional<String> partition = header("partition").filter(text -> text.matches("[0-9]{1,9}"));
@@ -36,12 +38,15 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> record) {
     return Optional.of(new Source(id, Long.parseLong(offset.get()), header("topic.id")));
   }
 
-  /** Whether it has the key and the value of its source. */
+  /** Returns whether the dead letter contains a copy of the original record's key or value. */
   boolean isCopy() {
     return record.key() != null || record.value() != null;
   }
 
-  /** The state of its source's transaction. Kafka and earlier releases do not write it. */
+  /**
+   * Returns the header with the state of the original record's transaction. Kafka and earlier
+   * releases do not write it.
+   */
   Optional<String> transaction() {
     return header("transaction");
   }

@@ -7,12 +7,15 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** Finds the topic for a share group's dead letters. */
 public final class DeadLetterTopic {
-  /** The group setting that names it. */
+  /** The group setting that names the dead letter topic. */
   public static final String SETTING = "errors.deadletterqueue.topic.name";
 
   private DeadLetterTopic() {}
 
-  /** As {@link #of}, and refuses a group that has none. */
+  /**
+   * Returns the name of the group's dead letter topic, and throws an {@link AdminException} if it
+   * has none.
+   */
   public static String require(Admin admin, String group) {
     return of(admin, group)
         .orElseThrow(() ->
@@ -20,7 +23,10 @@ public final class DeadLetterTopic {
                 "The group %s has no dead letter topic: %s is not set.".formatted(group, SETTING)));
   }
 
-  /** Needs DescribeConfigs on the group. */
+  /**
+   * Returns the name of the group's dead letter topic, or empty if none is set. Requires
+   * DescribeConfigs on the group.
+   */
   public static Optional<String> of(Admin admin, String group) {
     return Optional.ofNullable(ResourceSettings.ofGroup(group).own(admin).get(SETTING))
         .map(String::strip)

@@ -33,7 +33,10 @@ final class DeadLetterWriters {
     this.deadLetterTopic = deadLetterTopic;
   }
 
-  /** False also if the ACLs cannot tell, or this user may not read them. */
+  /**
+   * Returns whether every principal that may write to the dead letter topic may also write to the
+   * source topic. Returns false if the ACLs leave that open, or this user may not read them.
+   */
   boolean allMayWriteTo(String source) {
     return trusted.computeIfAbsent(source, this::compareAcls);
   }

@@ -9,11 +9,9 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The records of a share group. The numbers are sums over its partitions: see {@link
- * QueuePartition}.
- *
- * @param deadLetterTopic empty if there is none, or without DescribeConfigs on the group
- * @param isComplete as in {@link QueueProgress}
+ * The record counts of a share group, summed over its partitions; see {@link QueuePartition}.
+ * @param deadLetterTopic empty if there is none, or without DescribeConfigs on the group @param
+ * isComplete false if a leader's report was truncated, or the stored offsets did not arrive
  */
 public record QueueView(
     long waiting,
@@ -27,12 +25,10 @@ public record QueueView(
     List<Partition> partitions,
     boolean isComplete) {
   /**
-   * A share partition.
-   *
-   * @param waiting empty without a start offset or a leader
-   * @param oldestOffset of the first unfinished record, if there is one
-   * @param oldestAgeMs by that record's timestamp
-   * @param loaded its leader's report, if the leader has loaded it
+   * The state of one share partition. @param waiting the number of records that wait for delivery;
+   * empty without a start offset or a leader @param oldestOffset the offset of the first unfinished
+   * record, if there is one @param oldestAgeMs that record's age by its timestamp @param loaded the
+   * leader's report, if the leader has loaded the share partition
    */
   public record Partition(
       @Json.Inline TopicPartition id,

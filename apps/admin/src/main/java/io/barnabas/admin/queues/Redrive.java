@@ -7,14 +7,12 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The dead letters that a redrive has sent back, or would send back.
- *
- * @param progressGroup the share group whose start offsets say where the next redrive begins
- * @param unchecked those of the records that may be of aborted transactions
- * @param partitions those that get records
- * @param skipped the dead letters whose records cannot be restored
- * @param firstSkipped the first few of them, and the first of each partition
- * @param stops the dead letters that could not be sent. The next redrive resumes at them
+ * The dead letters that a redrive has sent back to their source topics, or would send back. @param
+ * progressGroup the share group whose start offsets say where the next redrive begins @param
+ * unchecked how many of the records may belong to aborted transactions @param partitions the source
+ * partitions that get records @param skipped the number of dead letters whose records cannot be
+ * restored @param firstSkipped the first few of them, and the first of each partition @param stops
+ * the dead letters that could not be sent. The next redrive resumes at them
  */
 public record Redrive(
     String group,
@@ -31,10 +29,15 @@ public record Redrive(
 
   public record Partition(@Json.Inline TopicPartition id, long records) {}
 
-  /** A place in the dead letter topic, and a sentence. */
+  /**
+   * A dead letter that was not sent back: its position in the dead letter topic, and the reason.
+   */
   public record Unsent(@Json.Inline TopicPartition id, long offset, String reason) {}
 
-  /** The group whose redrives keep their progress in this one, by its name. */
+  /**
+   * If the name is that of a redrive's progress group, returns the share group whose redrives it
+   * tracks.
+   */
   public static Optional<String> ownerOf(String progressGroup) {
     return Optional.of(progressGroup)
         .filter(name -> name.endsWith(PROGRESS_SUFFIX))

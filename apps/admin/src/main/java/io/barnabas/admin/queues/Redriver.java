@@ -32,20 +32,21 @@ import org.apache.kafka.common.TopicPartitionInfo;
 public final class Redriver {
   private static final int MAX_NAMED_SKIPPED = 20;
 
-  /** A killed process repeats at most so many records. */
+  /**
+   * The redrive saves its progress after this many records, so a killed process repeats at most
+   * that many.
+   */
   private static final int MAX_UNSAVED_RECORDS = 100;
 
   /** Offsets of a partition of the dead letter topic. The end is exclusive. */
   public record Range(int partition, long from, long until) {}
 
   /**
-   * What a redrive may send.
-   *
-   * @param allowsCompacted whether records may go to compacted topics
-   * @param howToAllowCompacted ends a sentence for the user
-   * @param trustedTopics source topics whose dead letters are sent even if they could be forged
-   * @param ranges empty for all dead letters that no earlier redrive has passed
-   * @param isOver asked after each dead letter
+   * What a redrive may send. @param allowsCompacted whether records may go to compacted topics
+   * @param howToAllowCompacted the end of an error message, which says how to allow that @param
+   * trustedTopics source topics whose dead letters are sent even if they could be forged @param
+   * ranges empty for all dead letters that no earlier redrive has processed @param isOver whether
+   * the time is up; called after each dead letter
    */
   public record Scope(
       boolean allowsCompacted,
@@ -54,13 +55,16 @@ public final class Redriver {
       Optional<List<Range>> ranges,
       BooleanSupplier isOver) {}
 
-  /** One for the dead letters, and one for each isolation level of their source records. */
+  /**
+   * The record readers of a redrive: one for the dead letters, and one each for reading source
+   * records uncommitted and committed.
+   */
   public record Lookups(RecordLookup letters, RecordLookup sources, RecordLookup committed) {}
 
   /**
-   * A redrive that may have run out of time.
-   *
-   * @param left the ranges that it had no time for. What follows a stop is in neither list
+   * The result of a redrive that may have run out of time. @param passed the ranges that were
+   * processed @param left the ranges that it had no time for. Offsets after a dead letter that
+   * could not be sent are in neither list
    */
   public record Part(Redrive redrive, List<Range> passed, List<Range> left) {}
 
@@ -93,12 +97,10 @@ public final class Redriver {
   }
 
   /**
-   * Redrives the dead letters that exist now, and that no earlier redrive has passed.
-   *
-   * @param allowsCompacted whether records may go to compacted topics
-   * @param trustedTopics as in {@link Scope}
-   * @param consumers makes a consumer with the given settings
-   * @param producer empty for a preview, which changes nothing
+   * Sends back the dead letters that exist now, and that no earlier redrive has processed. @param
+   * allowsCompacted whether records may go to compacted topics @param trustedTopics source topics
+   * whose dead letters are sent even if they could be forged @param consumers makes a consumer with
+   * the given settings @param producer empty for a preview, which changes nothing
    */
   public static Redrive run(
       Admin admin,
@@ -243,7 +245,10 @@ public final class Redriver {
     }
   }
 
-  /** Returns whether the dead letter at this place has a record to send. */
+  /**
+   * Sends a restored record to its source partition (a preview only counts it), or records the dead
+   * letter as skipped. Returns whether there was a record to send.
+   */
   private boolean send(TopicPartition id, long offset, SourceRecords.Outcome outcome) {
     return switch (outcome) {
       case SourceRecords.Restored(var record, boolean isChecked) -> {
@@ -283,8 +288,9 @@ public final class Redriver {
   }
 
   /**
-   * Kafka's protocol has no lock for this, so two redrives can begin together. The one that saves
-   * later stops, which limits the duplicates as after a killed run.
+   * Throws if another redrive or a reset has changed the saved progress of this partition. Kafka's
+   * protocol has no lock for this, so two redrives can begin together; the one that saves later
+   * stops, which bounds the duplicates.
    */
   private void requireUnmoved(TopicPartition id) {
     ShareOffsets progress = ShareOffsets.read(admin, progressGroup, Set.of(id));

@@ -27,7 +27,10 @@ public record ShareOffsets(
     Map<TopicPartition, Long> lags) {
   public static final ShareOffsets NONE = new ShareOffsets(Set.of(), Map.of(), Map.of());
 
-  /** Begins to ask for all partitions of these groups. A missing group has none. */
+  /**
+   * Starts to read the stored offsets of all partitions of these share groups, without waiting. A
+   * missing group has no offsets.
+   */
   public static Outcomes<ShareOffsets> ask(Admin admin, Collection<String> groups) {
     return ask(admin, groups, new ListShareGroupOffsetsSpec());
   }

@@ -26,15 +26,18 @@ final class SourceRecords {
   sealed interface Outcome {}
 
   /**
-   * The record has no timestamp: with its old one, a time to live would expire it again.
-   *
-   * @param isChecked whether it is known not to be of an aborted transaction
+   * A record that is ready to be sent back to its source partition. It has no timestamp, because
+   * with its old one a time to live would expire it again. @param isChecked whether it is known not
+   * to belong to an aborted transaction
    */
   record Restored(ProducerRecord<byte[], byte[]> record, boolean isChecked) implements Outcome {}
 
   record Lost(String reason) implements Outcome {}
 
-  /** Replaces the header of a dead letter that may be forged, so that the source is checked. */
+  /**
+   * The transaction state used instead of the header of a dead letter that may be forged, so that
+   * the state is checked in the source partition.
+   */
   private static final Optional<String> UNKNOWN_TRANSACTION = Optional.of("unknown");
 
   private final Admin admin;
@@ -117,7 +120,10 @@ final class SourceRecords {
     return reader.first(source.id(), source.offset(), end);
   }
 
-  /** Takes nothing from a copy that may be forged: the source must have the same key and value. */
+  /**
+   * Restores the record for a dead letter that may be forged, using only the source partition's
+   * data. Throws unless the source record has the same key and value.
+   */
   private Outcome verified(DeadLetter letter, DeadLetter.Source source) {
     TopicPartition id = source.id();
     ConsumerRecord<byte[], byte[]> record;
@@ -147,7 +153,10 @@ final class SourceRecords {
                 ShellCommand.of("groups redrive", group).option("--trust", id.topic())));
   }
 
-  /** A record is sent outside any transaction, so an aborted one would count as committed. */
+  /**
+   * Returns the record as restored, unless its original transaction was or may have been aborted. A
+   * redrive sends outside any transaction, so an aborted record would become committed.
+   */
   private Outcome checked(
       Optional<String> transaction,
       DeadLetter.Source source,

@@ -12,7 +12,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 /** Finds out from a source partition whether a record was aborted. Not thread-safe. */
 final class SourceTransactions {
   enum Verdict {
-    /** Also for a record outside any transaction. */
+    /** The record's transaction was committed, or the record was not in a transaction. */
     COMMITTED,
     ABORTED,
     /** The partition no longer has the record, or this user may not read it. */
@@ -25,16 +25,15 @@ final class SourceTransactions {
   private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
   private final Set<String> unreadable = new HashSet<>();
 
-  /** Takes a reader for each isolation level. */
+  /** Creates the checker from a read_uncommitted and a read_committed reader. */
   SourceTransactions(RecordLookup uncommitted, RecordLookup committed) {
     this.uncommitted = uncommitted;
     this.committed = committed;
   }
 
   /**
-   * Reads the record at both isolation levels.
-   *
-   * @throws AdminException if an open transaction hides the result for now
+   * Finds out whether the record at an offset was committed or aborted, by reading it at both
+   * isolation levels. @throws AdminException if an open transaction hides the result for now
    */
   Verdict of(TopicPartition id, long offset) {
     if (unreadable.contains(id.topic())) {

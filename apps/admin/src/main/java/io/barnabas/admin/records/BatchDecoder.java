@@ -28,10 +28,9 @@ final class BatchDecoder implements Closeable {
   private int recordBytes;
 
   /**
-   * Begins before the first record.
-   *
-   * @param bytes of the whole batch
-   * @param maxRecordBytes for the key and the value together; the headers get half as much
+   * Creates a decoder that is positioned before the batch's first record. @param bytes the whole
+   * batch @param maxRecordBytes how much of the key and the value together is kept; the headers get
+   * half as much
    */
   BatchDecoder(
       TopicPartition partition, DefaultRecordBatch batch, ByteBuffer bytes, int maxRecordBytes) {
@@ -42,7 +41,7 @@ final class BatchDecoder implements Closeable {
     recordsLeft = batch.countOrNull();
   }
 
-  /** Whether the batch's codec can work with this much memory. */
+  /** Returns whether the batch can be decompressed with blocks of at most {@code maxBytes}. */
   static boolean fits(RecordBatch batch, ByteBuffer bytes, int maxBytes) {
     return Decompression.largestBlockBytes(batch.compressionType(), records(bytes)) <= maxBytes;
   }
@@ -111,7 +110,10 @@ final class BatchDecoder implements Closeable {
     return omitted;
   }
 
-  /** Passes a field of this length, and returns its start; null for a negative length. */
+  /**
+   * Consumes a field of this length from the stream, and returns at most its first {@code maxBytes}
+   * bytes; null for a negative length.
+   */
   private byte @Nullable [] read(int length, int maxBytes) throws IOException {
     if (length < 0) {
       return null;

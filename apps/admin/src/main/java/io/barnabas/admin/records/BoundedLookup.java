@@ -17,8 +17,9 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds records in a node's heap. Unlike a consumer, it refuses a record that is too large for
- * that. Ascending offsets share their fetches. Not thread-safe.
+ * Looks up records by offset with bounded memory, so that it can run inside a node. Unlike a
+ * consumer, it refuses a record that is too large. Lookups of ascending offsets share their
+ * fetches. Not thread-safe.
  */
 public final class BoundedLookup implements RecordLookup {
   private static final int FETCH_BYTES = 64 << 10;
@@ -37,9 +38,8 @@ public final class BoundedLookup implements RecordLookup {
   private long nextOffset;
 
   /**
-   * Both clients stay the caller's.
-   *
-   * @param client its limit on responses decides how large a batch may be
+   * Creates a lookup. The caller remains responsible for closing both clients. @param client its
+   * limit on responses decides how large a batch may be
    */
   public BoundedLookup(
       Admin admin, NodeClient client, IsolationLevel isolation, int maxRecordBytes) {
@@ -80,7 +80,10 @@ public final class BoundedLookup implements RecordLookup {
     return first.map(ScannedRecord::kept);
   }
 
-  /** Takes no record behind a batch that it cannot read, so that none is left out unnoticed. */
+  /**
+   * Fetches the next records into the buffer. It stops at a batch that is too large to read, so
+   * that no record is skipped unnoticed.
+   */
   private void fetch(TopicPartition id, long end) {
     TopicFetcher fetcher =
         fetchers.computeIfAbsent(

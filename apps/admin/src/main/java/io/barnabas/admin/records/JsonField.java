@@ -16,10 +16,16 @@ import java.util.Optional;
  * never as doubles.
  */
 final class JsonField {
-  /** No longer string can equal the wanted text, so none is held in memory. */
+  /**
+   * The parser's limit on the length of a string. A longer string cannot equal the wanted text, so
+   * it is not held in memory.
+   */
   private static final int MAX_STRING_LENGTH = 64 * RecordFilter.MAX_CONDITION_BYTES;
 
-  /** A table of field names would grow with the data. */
+  /**
+   * Creates JSON parsers that do not cache field names, because that table would grow with the
+   * data.
+   */
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -61,7 +67,10 @@ final class JsonField {
     }
   }
 
-  /** Reads no further than to the first match. Bytes that are not JSON have no fields. */
+  /**
+   * Returns whether the JSON document meets this condition, and reads only up to the first match.
+   * Returns false for bytes that are not JSON.
+   */
   boolean isIn(byte[] json) {
     try (JsonParser parser = FACTORY.createParser(json)) {
       return parser.nextToken() != null && isBelow(parser, 0);
@@ -70,7 +79,10 @@ final class JsonField {
     }
   }
 
-  /** Looks for the path from this index on in the current value. Without a match it passes it. */
+  /**
+   * Returns whether the parser's current object or array has a matching field at the rest of the
+   * path, from {@code pathIndex} on. Without a match, the whole value is consumed.
+   */
   private boolean isBelow(JsonParser parser, int pathIndex) throws IOException {
     if (!parser.currentToken().isStructStart()) {
       return false;

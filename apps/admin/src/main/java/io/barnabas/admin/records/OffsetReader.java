@@ -15,7 +15,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads records by their offsets. Ascending offsets share their fetches. Not thread-safe. */
 public final class OffsetReader implements RecordLookup, AutoCloseable {
-  /** For its consumer. A fetch that waits at the end of a log would hold up the next seek. */
+  /**
+   * The settings for an offset reader's consumer. Its fetches do not wait, because one that waits
+   * at the end of a log would delay the next seek.
+   */
   public static final Map<String, String> SETTINGS =
       Map.of(
           "auto.offset.reset", "earliest",

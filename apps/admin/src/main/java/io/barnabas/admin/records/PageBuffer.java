@@ -10,15 +10,15 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * Merges the matches of partitions by time, in bounded memory. When it is over its limits, it gives
- * back the record that would come last, and that record's partition continues there on the next
- * page. Within a partition the order of offsets always holds. Not thread-safe.
+ * Collects one page of matching records from several partitions, merged by time, in bounded memory.
+ * When it exceeds its limits, it evicts the record that would come last, and that record's
+ * partition continues there on the next page. Within a partition the order of offsets always holds.
+ * Not thread-safe.
  */
 final class PageBuffer {
   /**
-   * A record on the page.
-   *
-   * @param rank its place in time. It never falls within a partition, even if timestamps do
+   * A record on the page. @param rank its sort key, derived from its timestamp. It never decreases
+   * within a partition, even if timestamps do
    */
   private record Entry(ScannedRecord record, long rank, Runnable giveBack) {}
 
@@ -46,7 +46,10 @@ final class PageBuffer {
     return hasOverflowed;
   }
 
-  /** Whether a page has space for this much. It always has space for one record. */
+  /**
+   * Returns whether this number of records with this total size fits on one page. A single record
+   * always fits.
+   */
   boolean holds(int someRecords, long theirBytes) {
     return someRecords <= 1
         || (someRecords <= limits.records() && theirBytes <= PageLimits.MAX_PAGE_BYTES);
@@ -57,10 +60,9 @@ final class PageBuffer {
   }
 
   /**
-   * Adds the next match of a partition.
-   *
-   * @param giveBack runs if the record leaves the page, now or later. The partition must then add
-   *     no more
+   * Adds the next matching record of a partition, and evicts the last records while the page is
+   * over its limits. @param giveBack runs if the record is evicted, now or later. The partition
+   * must then add no more
    */
   void add(ScannedRecord match, Runnable giveBack) {
     ScannedRecord record = truncate(match);

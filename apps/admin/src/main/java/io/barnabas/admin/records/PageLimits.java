@@ -3,21 +3,22 @@ package io.barnabas.admin.records;
 import io.barnabas.admin.InvalidArgumentException;
 
 /**
- * The bounds of one call of a scan.
- *
- * @param records the most records on the page
- * @param fieldBytes the most bytes that are shown of a key, of a value, and of a record's headers
- * @param scanBytes the call begins no further fetch once it has scanned this much
+ * The limits for reading one page of a record scan. @param records the maximum number of records on
+ * the page @param fieldBytes the maximum bytes that are shown of a key, of a value, and of a
+ * record's headers @param scanBytes no further fetch begins once this many bytes have been scanned
  */
 public record PageLimits(int records, int fieldBytes, long scanBytes) {
   public static final int MAX_RECORDS = 1_000;
   public static final int MAX_FIELD_BYTES = 128 << 10;
   public static final long MAX_SCAN_BYTES = 1L << 30;
 
-  /** A byte takes up to six in JSON. */
+  /**
+   * The maximum heap size of a page's records. It is small because one byte can take up to six in
+   * the JSON response.
+   */
   static final int MAX_PAGE_BYTES = 3 * MAX_FIELD_BYTES;
 
-  /** The call begins no further fetch after this time. */
+  /** The time budget for scanning one page. No further fetch begins once it is used up. */
   static final long SCAN_MS = 500;
 
   public PageLimits {

@@ -8,23 +8,32 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The scan of one partition during one call. It advances in steps, so that partitions take turns.
- * Not thread-safe.
+ * The scan of one partition for one page of records. It advances in small steps, so that partitions
+ * take turns. Not thread-safe.
  */
 final class PartitionScan {
   static final int MAX_FETCH_BYTES = 1 << 20;
 
-  /** A page may need only a few records of each partition, so the first steps are small. */
+  /**
+   * The size of a partition's first fetch. It is small, because a page may need only a few records
+   * of each partition.
+   */
   private static final int FIRST_FETCH_BYTES = 32 << 10;
 
   private static final int GROWTH = 4;
 
-  /** A backward step aims at this many bytes, and is given up at {@link #GROWTH} times as many. */
+  /**
+   * The target size of the range that one backward step reads. A step is abandoned once it has read
+   * {@link #GROWTH} times as much.
+   */
   private static final long WINDOW_BYTES = 4 << 20;
 
   private static final long MAX_WINDOW_OFFSETS = 1L << 40;
 
-  /** The offsets that are left, and what this call has scanned. */
+  /**
+   * The range of offsets that remain to be scanned in the partition, and the counts of what was
+   * scanned for this page.
+   */
   record Position(long from, long to, Scanned scanned) {}
 
   private final RangeReader.Context context;
@@ -66,12 +75,17 @@ final class PartitionScan {
     return !isPaused && unavailable.isEmpty() && position.from() < position.to();
   }
 
-  /** Whether offsets are left, and this call has not fetched any. */
+  /**
+   * Returns whether the partition has offsets left, but has not been fetched at all for this page.
+   */
   boolean isUnvisited() {
     return canStep() && fetchBytes == FIRST_FETCH_BYTES;
   }
 
-  /** Goes back to a record that the page had no space for, and waits for the next call. */
+  /**
+   * Rewinds the scan to a record that did not fit on the page, and stops scanning this partition
+   * until the next page.
+   */
   private void pauseAt(Position before) {
     position = before;
     isPaused = true;
@@ -104,8 +118,9 @@ final class PartitionScan {
   }
 
   /**
-   * Logs can only be read forward. So this reads a window of the last offsets to its end, and then
-   * offers the matches in reverse. The window grows across gaps, and shrinks for large records.
+   * Scans one window of offsets toward the start of the log. Logs can only be read forward, so the
+   * window is read to its end, and its matches are then added to the page in reverse. The window
+   * grows across gaps, and shrinks for large records.
    */
   void stepBackward() {
     Position start = position;
@@ -139,7 +154,7 @@ final class PartitionScan {
     return new Position(start.from(), match.offset() + 1, withWindow.minus(match.after()));
   }
 
-  /** The last matches of a window: one more than a page holds. */
+  /** Keeps the newest matches of a backward scan's window, at most one more than fit on a page. */
   private final class LastMatches {
     private final Deque<Match> matches = new ArrayDeque<>();
     private Optional<Match> dropped = Optional.empty();

@@ -18,10 +18,16 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Reads a range of one partition forward, and accounts for every offset. Not thread-safe. */
 final class RangeReader {
-  /** Each call asks the registry again. If that took its time, a slow one would stall the scan. */
+  /**
+   * The number of schema lookups per page whose waiting time does not count against the scan's time
+   * budget. Each page looks its schemas up again, so a slow registry would otherwise keep the scan
+   * from advancing.
+   */
   private static final int EXCUSED_LOOKUPS = 10;
 
-  /** What the readers of one call share. */
+  /**
+   * The fetcher, filter, decoder and limits that the readers of all partitions share for one page.
+   */
   record Context(
       TopicFetcher fetcher,
       RecordFilter filter,
@@ -29,7 +35,7 @@ final class RangeReader {
       ScanBudget budget,
       int maxRecordBytes) {}
 
-  /** A record that the filter takes, with this reader's counts before and after it. */
+  /** A record that matches the filter, with the reader's scan counts before and after it. */
   record Match(ScannedRecord record, Scanned before, Scanned after) {
     long offset() {
       return record.kept().offset();
@@ -81,10 +87,9 @@ final class RangeReader {
   }
 
   /**
-   * Fetches once, and passes at least one offset unless the partition is unavailable.
-   *
-   * @param matches takes each match, and says whether to go on
-   * @return why the partition is unavailable; empty if it is available
+   * Sends one fetch, and advances by at least one offset unless the partition is unavailable.
+   * @param matches receives each matching record, and returns whether to continue @return why the
+   * partition is unavailable; empty if it is available
    */
   Optional<String> read(int fetchBytes, Predicate<Match> matches) {
     switch (context.fetcher().fetch(partition, next, fetchBytes)) {
@@ -101,7 +106,10 @@ final class RangeReader {
     return Optional.empty();
   }
 
-  /** Returns the number of offsets that it passed. */
+  /**
+   * Advances the reader to an offset, at most to the end of its range, and returns the number of
+   * offsets skipped.
+   */
   private long skipTo(long offset) {
     long before = next;
     next = Math.clamp(offset, next, to);
@@ -142,7 +150,10 @@ final class RangeReader {
     return skipTo(batch.nextOffset());
   }
 
-  /** Returns whether to go on with the next batch. */
+  /**
+   * Decodes a batch and passes on its matching records. Returns whether to continue with the next
+   * batch.
+   */
   private boolean readRecords(RecordBatch batch, ByteBuffer batchBytes, Predicate<Match> matches) {
     try (BatchDecoder decoder = decoder(batch, batchBytes)) {
       while (decoder.hasNext()) {

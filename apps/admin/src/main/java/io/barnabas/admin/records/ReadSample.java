@@ -9,10 +9,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * What a few fetches from a partition have brought.
- *
- * @param bytes of the batches as they are stored
- * @param bytesPerSecond of the fastest fetch, because the first ones also connect and load classes
+ * The result of a few sample fetches from a partition, for estimating its size and the read rate.
+ * @param bytes the size of the fetched batches as they are stored @param bytesPerSecond the rate of
+ * the fastest fetch, because the first ones also connect and load classes
  */
 public record ReadSample(long offsets, long bytes, double bytesPerSecond) {
   public static final ReadSample NONE = new ReadSample(0, 0, 0);
@@ -20,8 +19,8 @@ public record ReadSample(long offsets, long bytes, double bytesPerSecond) {
   private static final int FETCHES = 4;
 
   /**
-   * Fetches at even distances in a range of offsets, which must not be empty. A short fetch has
-   * ended before a large batch, so the next one begins there.
+   * Samples a non-empty range of offsets with a few evenly spaced fetches. A short fetch has ended
+   * before a large batch, so the next fetch begins at that batch.
    */
   public static ReadSample take(
       Admin admin, NodeClient client, TopicPartition id, long from, long to) {
@@ -54,7 +53,7 @@ public record ReadSample(long offsets, long bytes, double bytesPerSecond) {
         Math.max(bytesPerSecond, other.bytesPerSecond));
   }
 
-  /** The likely size of so many offsets. */
+  /** Estimates the size in bytes of this many offsets from the sample's average. */
   public long bytesOf(long count) {
     return Math.round((double) count * bytes / Math.max(1, offsets));
   }

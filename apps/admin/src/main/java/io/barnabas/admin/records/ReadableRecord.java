@@ -20,24 +20,33 @@ public final class ReadableRecord {
     return raw;
   }
 
-  /** Empty if there is nothing to decode. */
+  /**
+   * Returns the decoded key, which is decoded at the first call. Empty if no format is chosen, or
+   * the key is null or names no schema.
+   */
   public Optional<Decoded> key() {
     key = key.or(() -> decoder.keys().flatMap(it -> it.decode(raw)));
     return key;
   }
 
-  /** Empty if there is nothing to decode. */
+  /**
+   * Returns the decoded value, which is decoded at the first call. Empty if no format is chosen, or
+   * the value is null or names no schema.
+   */
   public Optional<Decoded> value() {
     value = value.or(() -> decoder.values().flatMap(it -> it.decode(raw)));
     return value;
   }
 
-  /** Why a part that was needed so far could not be decoded. */
+  /**
+   * Returns why the value or the key could not be decoded, considering only those that have been
+   * requested so far.
+   */
   public Optional<String> problem() {
     return value.flatMap(Decoded::problem).or(() -> key.flatMap(Decoded::problem));
   }
 
-  /** Whether decoding has taken any work so far. */
+  /** Returns whether decoding of the key or the value has been attempted so far. */
   boolean wasDecoded() {
     return key.isPresent() || value.isPresent();
   }

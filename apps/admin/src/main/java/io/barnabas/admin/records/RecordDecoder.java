@@ -10,16 +10,15 @@ import io.barnabas.world.heap.HeapLease;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Decodes the keys and values that one reader meets. Not thread-safe. */
+/** Decodes the keys and values of the records in one scan or consumer. Not thread-safe. */
 public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> values) {
   static final RecordDecoder NONE = new RecordDecoder(Optional.empty(), Optional.empty());
 
   /**
-   * Asks the registry only for the schemas that records name.
-   *
-   * @param context of the records' IDs; empty to let the registry choose it by the topic's subjects
-   * @param memoryBytes decides how long a record's JSON may be
-   * @param heap counts the parsed schemas
+   * Creates a decoder for these formats. It asks the registry only for the schemas that records
+   * name. @param context the context of the records' schema IDs; empty to let the registry choose
+   * it by the topic's subjects @param memoryBytes decides how long a record's JSON may be @param
+   * heap is charged for the parsed schemas
    */
   public static RecordDecoder of(
       FieldFormat keyFormat,
@@ -44,7 +43,10 @@ public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> 
         + values.map(FieldDecoder::lookups).orElse(0L);
   }
 
-  /** Why a schema that may well exist could not be had; empty if that has not happened. */
+  /**
+   * Returns why decoding failed for a record that may well be valid, such as an unavailable
+   * registry; empty if that has not happened.
+   */
   public Optional<String> outage() {
     return values.flatMap(FieldDecoder::outage).or(() -> keys.flatMap(FieldDecoder::outage));
   }

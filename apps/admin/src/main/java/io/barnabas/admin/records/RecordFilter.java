@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class RecordFilter {
   public static final RecordFilter ALL = new RecordFilter(List.of());
 
-  /** These two bound the work for one record. */
+  /**
+   * The maximum size of one filter condition. Together with the maximum number of conditions, it
+   * bounds the work for one record.
+   */
   static final int MAX_CONDITION_BYTES = 1_024;
 
   private static final int MAX_CONDITIONS = 16;
@@ -65,7 +68,10 @@ public final class RecordFilter {
     }
   }
 
-  /** A key that is decoded to a string also matches without its quotes. */
+  /**
+   * Returns a condition that the record's key equals the text, as raw bytes or decoded. A key that
+   * is decoded to a string also matches without its quotes.
+   */
   private static Predicate<ReadableRecord> hasKey(String text) {
     byte[] bytes = text.getBytes(UTF_8);
     List<String> forms = List.of(text, Json.of(text));
@@ -115,7 +121,10 @@ public final class RecordFilter {
     return decoded.flatMap(Decoded::json).filter(json -> json.contains(text)).isPresent();
   }
 
-  /** Latin-1 makes one character of each byte, and the JDK searches strings with vectors. */
+  /**
+   * Returns whether the bytes contain a byte sequence, given as a Latin-1 string. Latin-1 maps each
+   * byte to one character, which lets the JDK's vectorized string search do the work.
+   */
   private static boolean contains(byte @Nullable [] bytes, String latin1) {
     return bytes != null && new String(bytes, ISO_8859_1).contains(latin1);
   }

@@ -7,8 +7,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.record.TimestampType;
 
 /**
- * A whole record as one line of an export, which {@code produce --format json} reads back. What is
- * decoded stands beside the bytes.
+ * A whole record as one line of an export, which {@code produce --format json} reads back. The
+ * decoded key and value are included in addition to the raw bytes.
  */
 public record RecordLine(
     String topic,

@@ -10,9 +10,8 @@ public interface RecordLookup {
   long endOffset(TopicPartition id);
 
   /**
-   * The first record of a range that the log still has.
-   *
-   * @param end exclusive, and at most {@link #endOffset}
+   * Returns the first record that the log still has in a range of offsets, or empty if there is
+   * none. @param end exclusive, and at most {@link #endOffset}
    */
   Optional<ConsumerRecord<byte[], byte[]>> first(TopicPartition id, long from, long end);
 }

@@ -37,10 +37,16 @@ import org.apache.kafka.common.TopicPartitionInfo;
  * operation Read on the topic. Not thread-safe.
  */
 public final class RecordScanner implements Closeable {
-  /** A response, a codec's block, a record, its headers, a copy as text, and the page. */
+  /**
+   * The number of buffers that share a scan's memory: a fetch response, a codec's block, a record,
+   * its headers, a copy as text, and the page.
+   */
   private static final int BUFFERS = 6;
 
-  /** A batch of the default {@code max.message.bytes} always fits. */
+  /**
+   * The smallest buffer size, chosen so that a batch of the default {@code max.message.bytes}
+   * always fits.
+   */
   private static final int MIN_BUFFER_BYTES = PartitionScan.MAX_FETCH_BYTES + (256 << 10);
 
   private static final int MAX_BUFFER_BYTES = 64 << 20;
@@ -58,11 +64,9 @@ public final class RecordScanner implements Closeable {
   private final RecordDecoder decoder;
 
   /**
-   * A scanner without connections.
-   *
-   * @param admin stays the caller's
-   * @param properties as for an admin client
-   * @param memoryBytes the most heap for records. It decides how large a batch may be
+   * Creates a scanner, which connects on first use. @param admin the admin client, which the caller
+   * closes @param properties the configuration of an admin client @param memoryBytes the maximum
+   * heap for records. It decides how large a batch may be
    */
   public RecordScanner(
       Admin admin, Properties properties, long memoryBytes, RecordDecoder decoder) {
@@ -73,9 +77,8 @@ public final class RecordScanner implements Closeable {
   }
 
   /**
-   * Scans until the page is full, a limit is reached, or no offsets are left.
-   *
-   * @param cursor of the last page; empty for the first
+   * Returns the next page of matching records. It scans until the page is full, a limit is reached,
+   * or no offsets are left. @param cursor the cursor of the previous page; empty for the first
    * @throws AdminException if the topic is missing, or was recreated since the last page
    */
   public ScanPage page(ScanRequest request, Optional<String> cursor, PageLimits limits) {
@@ -159,7 +162,10 @@ public final class RecordScanner implements Closeable {
     return new RangeReader.Context(fetcher, request.filter(), decoder, budget, bufferBytes);
   }
 
-  /** Returns the partition whose turn is next. */
+  /**
+   * Advances the partitions' scans round-robin, beginning with partition {@code first}, until the
+   * budget is spent or none can continue. Returns the partition that goes first on the next page.
+   */
   private static int takeTurns(
       List<PartitionScan> scans, int first, Order order, ScanBudget budget) {
     Deque<PartitionScan> turns = new ArrayDeque<>();
@@ -217,7 +223,10 @@ public final class RecordScanner implements Closeable {
         .toList();
   }
 
-  /** The admin client does not say for which node a handshake has failed, so this tries one. */
+  /**
+   * Returns why a leader cannot be reached. It tries a connection, because the admin client does
+   * not say for which node a handshake has failed.
+   */
   private String whySilent(Node leader) {
     var _ = client.connect(List.of(leader), SILENCE_LIMIT_MS);
     return client
@@ -232,9 +241,8 @@ public final class RecordScanner implements Closeable {
   }
 
   /**
-   * Passes all matching records whole, one partition after the other and oldest first.
-   *
-   * @throws AdminException as soon as the export would be incomplete
+   * Passes all matching records, untruncated, to the consumer, one partition after the other and
+   * oldest first. @throws AdminException as soon as the export would be incomplete
    */
   public void export(ScanRequest request, Consumer<RecordLine> lines) {
     TopicDescription topic = Topics.describe(admin, request.topic());

@@ -5,8 +5,8 @@ import io.barnabas.admin.units.Times;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The bytes and the time that one call may spend. It also makes the scan pause for a third of its
- * time, so that the node's clients find a free processor. Not thread-safe.
+ * The bytes and the time that the scan of one page may use. It also makes the scan sleep for a
+ * third of its time, so that the node's clients find a free processor. Not thread-safe.
  */
 final class ScanBudget {
   private static final int CHECK_EVERY_BYTES = 32 << 10;
@@ -26,7 +26,10 @@ final class ScanBudget {
     maxNanos = TimeUnit.MILLISECONDS.toNanos(maxMs);
   }
 
-  /** Counts fetched or decoded bytes. May pause. */
+  /**
+   * Charges fetched or decoded bytes to the scan's budget. It may sleep briefly, to limit the
+   * scan's processor use.
+   */
   void spend(long moreBytes) {
     bytes += moreBytes;
     if (bytes - checkedBytes >= CHECK_EVERY_BYTES) {
@@ -34,7 +37,10 @@ final class ScanBudget {
     }
   }
 
-  /** Counts the time since the last check. May pause. */
+  /**
+   * Updates the scan's elapsed time, and sleeps for a millisecond after every two milliseconds of
+   * work.
+   */
   void checkTime() {
     checkedBytes = bytes;
     checkedNanos = Times.nanos();
@@ -44,19 +50,27 @@ final class ScanBudget {
     }
   }
 
-  /** Does not count the time since the last check: a silent node must not stop other partitions. */
+  /**
+   * Excludes the time since the last check from the budget, so that waiting for a silent node does
+   * not end the scan of other partitions.
+   */
   void excuseWait() {
     long nowNanos = Times.nanos();
     beganNanos += nowNanos - checkedNanos;
     checkedNanos = nowNanos;
   }
 
-  /** Whether no new step should begin. */
+  /**
+   * Returns whether the scan has used up its bytes or its time, so that no new step should begin.
+   */
   boolean isSpent() {
     return bytes >= maxBytes || checkedNanos - beganNanos >= maxNanos;
   }
 
-  /** Whether even a step that has begun must be given up. */
+  /**
+   * Returns whether the scan has used twice its time, so that even a running step must be
+   * abandoned.
+   */
   boolean isOverdue() {
     return (checkedNanos - beganNanos) / 2 >= maxNanos;
   }

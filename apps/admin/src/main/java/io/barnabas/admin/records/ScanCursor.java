@@ -11,15 +11,17 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Where a scan goes on. The client keeps it, so a node keeps nothing between calls, and any node
- * can take the next one.
- *
- * @param nextPartition takes the first turn, so that short calls reach all partitions
- * @param ranges by partition; one that is missing has had no leader to tell its range yet
+ * The position at which a record scan continues on its next page. The client keeps it, so nodes
+ * store nothing between pages, and any node can serve the next one. @param nextPartition the
+ * partition that is scanned first, so that short pages still reach all partitions @param ranges the
+ * remaining offsets by partition; a partition is absent if no leader has reported its offsets yet
  */
 record ScanCursor(
     Uuid topicId, Scanned scanned, int nextPartition, SortedMap<Integer, Range> ranges) {
-  /** Bounds the memory of a scan, and keeps a cursor within a request's body. */
+  /**
+   * The maximum number of partitions in one scan. It bounds the scan's memory, and keeps a cursor
+   * within a request's body.
+   */
   static final int MAX_PARTITIONS = 20_000;
 
   private static final int MAX_NUMBER_BYTES = 10;
@@ -55,9 +57,8 @@ record ScanCursor(
   }
 
   /**
-   * Reads what {@link #encode} wrote.
-   *
-   * @throws InvalidArgumentException if the text is no cursor
+   * Parses a cursor from the base 64 text that {@link #encode} wrote. @throws
+   * InvalidArgumentException if the text is not a valid cursor
    */
   static ScanCursor decode(String text) {
     try {

@@ -4,13 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of one call of a scan.
- *
- * @param cursor for the next call, with the same request; empty when the scan is complete
- * @param scanned by this call and all before it
- * @param remainingOffsets how many the scan has still to pass
- * @param notes sentences on offsets that have no record to show
- * @param warnings sentences on records that the scan has missed, or cannot read now
+ * One page of the results of a record scan. @param cursor for the next page, with the same request;
+ * empty when the scan is complete @param scanned the totals of this page and all before it @param
+ * remainingOffsets how many offsets remain to be scanned @param notes sentences on offsets that
+ * have no record to show @param warnings sentences on records that the scan has missed, or cannot
+ * read now
  */
 public record ScanPage(
     List<ShownRecord> records,
@@ -20,12 +18,15 @@ public record ScanPage(
     long remainingOffsets,
     List<String> notes,
     List<String> warnings) {
-  /** Why the call has returned. */
+  /** Why the scan ended this page. */
   public enum Stop {
     /** No offsets are left. A scan that follows the topic may find more later. */
     END,
     PAGE_FULL,
-    /** The call has used its time or its bytes. Partitions may be out of step in time. */
+    /**
+     * The page's budget of time or bytes is used up. Some partitions may have been scanned further
+     * in time than others.
+     */
     SCAN_LIMIT,
     /** Only partitions that cannot be read now are left. */
     UNAVAILABLE

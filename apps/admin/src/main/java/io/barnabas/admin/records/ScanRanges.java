@@ -18,10 +18,9 @@ final class ScanRanges {
   private ScanRanges() {}
 
   /**
-   * The ranges that are left to scan. Leaves out the partitions whose offsets no leader has told.
-   *
-   * @param led those of the chosen partitions that have a leader
-   * @param known the ranges of the cursor; empty for the first call
+   * Returns the offset ranges that are left to scan, by partition. Partitions whose offsets no
+   * leader has reported are left out. @param led those of the chosen partitions that have a leader
+   * @param known the ranges of the cursor; empty for the first page
    */
   static SortedMap<Integer, Range> read(
       LedPartitions led,

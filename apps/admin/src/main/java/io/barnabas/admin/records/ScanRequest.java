@@ -23,7 +23,10 @@ public record ScanRequest(
   public enum Order {
     OLDEST_FIRST,
     NEWEST_FIRST,
-    /** Oldest first, and each call also takes the records and partitions that are new. */
+    /**
+     * Oldest first, and each page also includes the records and partitions that have been added
+     * since the last.
+     */
     FOLLOW
   }
 

@@ -20,7 +20,9 @@ record ScannedRecord(
     int omittedHeaders,
     Optional<Decoded> key,
     Optional<Decoded> value) {
-  /** The objects of a record or a header, without their bytes. */
+  /**
+   * The estimated heap overhead of the objects for one record or header, without their contents.
+   */
   static final int OVERHEAD_BYTES = 128;
 
   ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders) {
@@ -46,7 +48,10 @@ record ScannedRecord(
     return bytes;
   }
 
-  /** With at most this many bytes of the key, of the value, and of all headers. */
+  /**
+   * Returns a copy with at most this many bytes each of the key, of the value, and of all headers
+   * together.
+   */
   ScannedRecord truncatedTo(int maxBytes) {
     RecordHeaders headers = new RecordHeaders();
     int omitted = omittedHeaders;

@@ -32,7 +32,10 @@ import org.apache.kafka.common.requests.FetchResponse;
 final class TopicFetcher {
   private static final int LIMIT_MS = 3_000;
 
-  /** For records that the leader first downloads from the object store. */
+  /**
+   * The maximum wait of a fetch, which gives the leader time to download tiered records from the
+   * object store.
+   */
   private static final int WAIT_MS = 2_000;
 
   private static final String THROTTLED = "your fetch quota is used up for now";
@@ -40,16 +43,24 @@ final class TopicFetcher {
   /** The outcome of one fetch. */
   sealed interface Fetched {}
 
-  /** At least one whole batch. The last one may be incomplete. */
+  /** A fetch result with at least one whole batch. The last batch may be incomplete. */
   record Batches(ByteBuffer bytes, List<AbortedTransaction> aborted) implements Fetched {}
 
-  /** The offset is gone, as are all before this one. */
+  /**
+   * A fetch result meaning that the requested offset has been deleted, as have all offsets before
+   * {@code nextOffset}.
+   */
   record Deleted(long nextOffset) implements Fetched {}
 
-  /** The offset is in a batch that is larger than the client takes. */
+  /**
+   * A fetch result meaning that the offset is in a batch that exceeds the client's response limit.
+   */
   record TooLarge() implements Fetched {}
 
-  /** A later fetch may succeed. The reason continues a sentence. */
+  /**
+   * A fetch result meaning that the partition cannot be read now, but a later fetch may succeed.
+   * The reason is a clause for a message.
+   */
   record Unavailable(String reason) implements Fetched {}
 
   private final Admin admin;
@@ -69,7 +80,10 @@ final class TopicFetcher {
     useLeaders(topic);
   }
 
-  /** Asks for the present leaders, and gives silent nodes another chance. */
+  /**
+   * Looks up the partitions' current leaders, and clears the set of silent nodes so that they are
+   * tried again.
+   */
   void findLeaders() {
     TopicDescription now = Topics.describe(admin, topic);
     Topics.requireSame(now, topicId);
@@ -136,7 +150,10 @@ final class TopicFetcher {
     };
   }
 
-  /** Retention has passed the offset, or an unclean election has truncated the log below it. */
+  /**
+   * Classifies an OFFSET_OUT_OF_RANGE error. The offset counts as deleted if retention has passed
+   * it, or if an unclean election has truncated the log below it.
+   */
   private Fetched outOfRange(TopicPartition id, long offset) {
     LedPartitions.Bounds bounds =
         LedPartitions.find(admin, Set.of(id)).bounds(IsolationLevel.READ_UNCOMMITTED);

@@ -17,7 +17,10 @@ public record DataContract(
 
   private record Rule(
       Optional<String> name, Optional<String> kind, Optional<String> mode, boolean isDisabled) {
-    /** Absent fields have the defaults of Confluent's serializers. */
+    /**
+     * Returns whether the rule makes a serializer transform records when writing. Absent fields
+     * have the defaults of Confluent's serializers.
+     */
     boolean changesWrittenRecords() {
       return !isDisabled
           && kind.orElse("TRANSFORM").equals("TRANSFORM")
@@ -25,13 +28,16 @@ public record DataContract(
     }
   }
 
-  /** Names what it has, such as "rules". */
+  /** Returns which of "metadata" and "rules" the contract has. */
   public List<String> parts() {
     return Stream.concat(metadata.map(_ -> "metadata").stream(), ruleSet.map(_ -> "rules").stream())
         .toList();
   }
 
-  /** On many lines, for people. Empty if it has no parts. */
+  /**
+   * Formats the metadata and the rules as indented JSON for display, or returns an empty string if
+   * there are none.
+   */
   String indented() {
     return parts().isEmpty() ? "" : Schemas.indented(SchemaType.JSON, Json.of(this));
   }

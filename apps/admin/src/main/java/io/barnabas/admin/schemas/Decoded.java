@@ -4,12 +4,10 @@ import io.barnabas.formats.schema.SchemaType;
 import java.util.Optional;
 
 /**
- * A key or a value as JSON, or the reason why it stays bytes.
- *
- * @param json as text, so that a browser does not round its numbers
- * @param isTruncated whether only the start of the JSON is here
- * @param schema the ID or the GUID that the record names
- * @param problem a sentence
+ * A record's key or value decoded to JSON, or the reason why it could not be decoded. @param json
+ * as text, so that a browser does not round its numbers @param isTruncated whether only the start
+ * of the JSON is included @param schema the ID or the GUID that the record names @param problem a
+ * sentence on why decoding failed
  */
 public record Decoded(
     Optional<String> json,
@@ -18,7 +16,10 @@ public record Decoded(
     Optional<SchemaType> type,
     Optional<String> problem) {
 
-  /** The JSON, and a UUID without its quotes. */
+  /**
+   * Returns the decoded field for display: its JSON, without quotes if it is a UUID or a number
+   * rather than data with a schema.
+   */
   public Optional<String> text() {
     return schema.isPresent() ? json : json.map(it -> it.replace("\"", ""));
   }

@@ -11,7 +11,10 @@ import org.apache.kafka.common.header.Headers;
 
 /** Decodes the keys or the values of records. Not thread-safe. */
 public final class FieldDecoder {
-  /** A text takes two bytes for each character, and is copied. */
+  /**
+   * The heap bytes budgeted for each character of decoded JSON. A string takes two bytes for each
+   * character, and is copied.
+   */
   private static final int BYTES_PER_JSON_CHARACTER = 8;
 
   private final RecordPart part;
@@ -28,11 +31,11 @@ public final class FieldDecoder {
   }
 
   /**
-   * Empty for bytes. A decoder asks the registry only for the schemas that records name.
-   *
-   * @param context of the records' IDs; empty to let the registry choose it by the topic's subject
-   * @param memoryBytes decides how long a record's JSON may be
-   * @param heap counts the parsed schemas, which keep at most a third of it
+   * Creates a decoder, or returns empty for the format BYTES, which needs none. A decoder asks the
+   * registry only for the schemas that records name. @param context the context of the records'
+   * schema IDs; empty to let the registry choose it by the topic's subject @param memoryBytes
+   * decides how long a record's JSON may be @param heap is charged for the parsed schemas, which
+   * use at most a third of it
    */
   public static Optional<FieldDecoder> of(
       RecordPart part,
@@ -68,13 +71,19 @@ public final class FieldDecoder {
     return schemas.lookups();
   }
 
-  /** Whether a record's value begins as the serializers of a registry write it. */
+  /**
+   * Returns whether a record's value names a schema as a registry's serializers do, in its first
+   * bytes or in a header.
+   */
   public static boolean hasSchemaId(ConsumerRecord<byte[], byte[]> record) {
     return record.value() != null
         && frame(RecordPart.VALUE, record.value(), record.headers()).isPresent();
   }
 
-  /** Empty if the field is null, or names no schema. */
+  /**
+   * Decodes the record's key or value, whichever this decoder is for. Returns empty if that field
+   * is null, or names no schema.
+   */
   public Optional<Decoded> decode(ConsumerRecord<byte[], byte[]> record) {
     byte[] field = part == RecordPart.KEY ? record.key() : record.value();
     if (field == null) {
@@ -90,7 +99,10 @@ public final class FieldDecoder {
 
   private record Frame(SchemaId id, ByteBuffer afterId, ByteBuffer payload) {}
 
-  /** As in the deserializers, a header goes before the first bytes. */
+  /**
+   * Splits a key or a value into its schema ID and its payload; empty if it names no schema. As in
+   * the deserializers, an ID in a header takes precedence over the first bytes.
+   */
   private static Optional<Frame> frame(RecordPart part, byte[] field, Headers headers) {
     ByteBuffer payload = ByteBuffer.wrap(field);
     Header header = headers.lastHeader(part.header());

@@ -35,13 +35,12 @@ public record FieldEncoding(
     Optional<String> message,
     boolean ignoresRules) {
 
-  /** Encodes texts. */
+  /** Converts the text of a key or a value to the bytes that are produced. */
   @FunctionalInterface
   public interface Encoder {
     /**
-     * Encodes UTF-8.
-     *
-     * @throws InvalidArgumentException if it does not fit
+     * Converts UTF-8 text to the bytes of a key or a value. @throws InvalidArgumentException if the
+     * text does not fit the format or the schema
      */
     byte[] encode(byte[] text);
   }
@@ -55,10 +54,9 @@ public record FieldEncoding(
   }
 
   /**
-   * Reads the schema, if there is one.
-   *
-   * @param heap counts the schema, and each text while it is encoded
-   * @throws AdminException if it cannot be had
+   * Creates the encoder for a topic's keys or values, and reads the schema from the registry if the
+   * format needs one. @param heap is charged for the schema, and for each text while it is encoded
+   * @throws AdminException if the schema cannot be read
    */
   public Encoder encoder(String topic, RecordPart part, Subjects registry, HeapLease heap) {
     return switch (format) {
@@ -73,7 +71,10 @@ public record FieldEncoding(
     };
   }
 
-  /** Removes a header that names another schema: readers would prefer it to the new first bytes. */
+  /**
+   * Removes the schema ID header from a record that is encoded with a schema, because readers would
+   * prefer that header to the new ID in the first bytes.
+   */
   public void removeSchemaHeader(RecordPart part, Headers headers) {
     if (format == FieldFormat.SCHEMA) {
       headers.remove(part.header());

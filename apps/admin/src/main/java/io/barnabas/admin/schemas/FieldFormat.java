@@ -11,17 +11,19 @@ import java.util.UUID;
 
 /** How a key or a value is read or written; named as on the command line. */
 public enum FieldFormat {
-  /** Unchanged. */
+  /** The bytes are read and written unchanged. */
   BYTES(0),
-  /** By a schema of the registry. */
+  /** The bytes are converted to and from JSON with a schema of the registry. */
   SCHEMA(0),
-  /** The numbers are big-endian, as Kafka's serializers write them. */
+  /**
+   * A 16-bit integer. It and the other numbers are big-endian, as Kafka's serializers write them.
+   */
   SHORT(Short.BYTES),
   INT(Integer.BYTES),
   LONG(Long.BYTES),
   FLOAT(Float.BYTES),
   DOUBLE(Double.BYTES),
-  /** As 16 bytes. */
+  /** A UUID, stored as 16 bytes. */
   UUID(2 * Long.BYTES);
 
   private final int bytes;
@@ -36,9 +38,8 @@ public enum FieldFormat {
   }
 
   /**
-   * A number or a UUID as JSON.
-   *
-   * @throws MismatchException if there are more or fewer bytes
+   * Decodes the bytes of a number or a UUID to JSON. @throws MismatchException if the field does
+   * not have the format's size
    */
   String decode(byte[] field) {
     if (field.length != bytes) {
@@ -60,9 +61,8 @@ public enum FieldFormat {
   }
 
   /**
-   * The bytes of a number or a UUID.
-   *
-   * @throws MismatchException if the text is none, or out of range
+   * Encodes the text of a number or a UUID to bytes. @throws MismatchException if the text is
+   * malformed or out of range
    */
   byte[] encode(String given) {
     String text = given.strip();

@@ -12,7 +12,10 @@ public enum RecordPart {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Newer serializers can name the schema here, instead of in the first bytes. */
+  /**
+   * Returns the name of the record header in which newer serializers can put the schema ID, instead
+   * of in the first bytes.
+   */
   String header() {
     return "__" + this + "_schema_id";
   }

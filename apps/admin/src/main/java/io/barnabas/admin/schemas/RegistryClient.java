@@ -34,15 +34,24 @@ final class RegistryClient {
   private static final int NO_REGISTRY = 501;
   private static final int UNAVAILABLE = 503;
 
-  /** A registry that is loading holds each attempt for two seconds. */
+  /**
+   * How often a GET is tried while the registry is unavailable. A registry that is loading holds
+   * each attempt for two seconds.
+   */
   private static final int READ_ATTEMPTS = 3;
 
-  /** Long enough for a failover. */
+  /**
+   * How often a request other than a GET is tried while the registry is unavailable. The attempts
+   * last long enough for a failover.
+   */
   private static final int OTHER_ATTEMPTS = 10;
 
   private static final long PAUSE_MS = 200;
 
-  /** The registry is unavailable, and has changed nothing. */
+  /**
+   * The registry's error code for "unavailable, and nothing was changed", after which even a
+   * deletion may be retried.
+   */
   private static final int UNCHANGED = 50301;
 
   private record Failure(OptionalInt error_code, Optional<String> message) {}
@@ -78,9 +87,9 @@ final class RegistryClient {
   }
 
   /**
-   * Sends a request. The type is a record whose component {@code body} takes the response.
-   *
-   * @throws AdminException if it fails. The cause shows a denial, or that something does not exist
+   * Sends a REST request to the registry, and parses the response into the {@code body} component
+   * of the given record type. @throws AdminException if it fails. The cause shows a denial, or that
+   * something does not exist
    */
   <T> T send(String method, String path, String body, Class<T> type) {
     SchemaRequest request = new SchemaRequest(method, path, body);
@@ -105,7 +114,10 @@ final class RegistryClient {
     }
   }
 
-  /** A deletion that has arrived twice reports a failure. */
+  /**
+   * Returns whether to retry a request because the registry was unavailable. A deletion is retried
+   * only if it is known to have changed nothing, because a repeated deletion reports a failure.
+   */
   private static boolean mayRepeat(SchemaRequest request, SchemaResponse response) {
     return response.status() == UNAVAILABLE
         && (!isDeletion(request) || failureIn(response).error_code().orElse(0) == UNCHANGED);
@@ -116,8 +128,9 @@ final class RegistryClient {
   }
 
   /**
-   * Asks one broker after the other, because an operator may have named the registry on some only.
-   * A broker that is silent, or has run out of time, makes the registry count as unavailable.
+   * Sends a request to one broker after the other until one serves it, because the registry may be
+   * configured on only some. If a broker is silent or times out and no other serves it, the
+   * registry counts as unavailable.
    */
   private SchemaResponse ask(SchemaRequest request) {
     Comparator<Node> likeliestFirst =
@@ -187,12 +200,18 @@ final class RegistryClient {
     return failure.getCause() instanceof ResourceNotFoundException;
   }
 
-  /** Whether the request is one that the node does not pass on to an outside registry. */
+  /**
+   * Returns whether the request failed because the node does not forward such requests to an
+   * external registry.
+   */
   static boolean isNotPassedOn(AdminException failure) {
     return failure.getCause() instanceof RefusedException it && it.status == NOT_ALLOWED;
   }
 
-  /** Whether the failure says nothing about requests for other schemas. */
+  /**
+   * Returns whether the failure concerns only the requested schema (missing, denied or invalid), so
+   * that lookups of other schemas may still succeed.
+   */
   static boolean concernsOneSchema(RuntimeException failure) {
     return failure.getCause() instanceof ResourceNotFoundException
         || failure.getCause() instanceof AuthorizationException

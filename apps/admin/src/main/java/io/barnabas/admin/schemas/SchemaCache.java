@@ -19,8 +19,8 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schemas that one reader has needed, and why it could not get others. Binary data may look
- * like any ID, so failed look-ups are limited. Not thread-safe.
+ * Caches the schemas that one reader has needed, and its failed lookups. Arbitrary binary data can
+ * resemble any schema ID, so the number of failed lookups is limited. Not thread-safe.
  */
 final class SchemaCache {
   private static final int MAX_FAILURES = 20;
@@ -33,7 +33,10 @@ final class SchemaCache {
 
   record Failed(String sentence) implements Lookup {}
 
-  /** The same ID may stand for another schema in another subject. */
+  /**
+   * The cache key. It includes the subject, because the same ID may stand for different schemas in
+   * different contexts.
+   */
   private record Key(SchemaId id, String subject) {}
 
   private final Subjects registry;
@@ -47,10 +50,16 @@ final class SchemaCache {
   private long lookups;
   private Optional<String> outage = Optional.empty();
 
-  /** Why no schema can be had at present. */
+  /**
+   * A recent failure that affects all lookups, such as an unavailable registry. While it is
+   * present, the registry is not asked.
+   */
   private Optional<AdminException> general = Optional.empty();
 
-  /** Keeps schemas up to so many bytes, and the last one if the heap has space for it. */
+  /**
+   * Creates a cache that keeps schemas up to {@code maxKeptBytes}. The most recent schema is kept
+   * even beyond that, if the heap lease has space for it.
+   */
   SchemaCache(
       Subjects registry, Optional<SchemaContext> context, HeapLease heap, long maxKeptBytes) {
     this.registry = registry;
@@ -59,7 +68,10 @@ final class SchemaCache {
     this.maxKeptBytes = maxKeptBytes;
   }
 
-  /** Why the last schema that may well exist could not be had. A missing registry is no reason. */
+  /**
+   * Returns why the last lookup of a schema that may well exist has failed, or empty if none has. A
+   * cluster without a registry does not count.
+   */
   Optional<String> outage() {
     return outage;
   }
@@ -122,7 +134,10 @@ final class SchemaCache {
     }
   }
 
-  /** Only the console has a limit. */
+  /**
+   * Returns the error message for a schema that does not fit into the heap. It names the console,
+   * because only the console has such a limit.
+   */
   static String tooLarge(long bytes, String remedy) {
     return "The schema may need %s MiB of heap, which the console does not have now: %s."
         .formatted(Math.ceilDiv(bytes, 1 << 20), remedy);

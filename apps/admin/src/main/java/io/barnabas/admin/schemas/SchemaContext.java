@@ -13,7 +13,10 @@ public record SchemaContext(String name) {
   private static final SchemaContext DEFAULT = new SchemaContext(".");
   private static final String QUALIFIER = ":.";
 
-  /** Reads a user's {@code eu}, {@code .eu} or {@code :.eu:}. */
+  /**
+   * Parses the name of a context, which a user may write as {@code eu}, {@code .eu} or {@code
+   * :.eu:}.
+   */
   public static SchemaContext named(String text) {
     String name = text.replaceFirst("^:(.*):$", "$1");
     if (name.isEmpty() || name.contains(":")) {
@@ -27,12 +30,18 @@ public record SchemaContext(String name) {
     return subject.startsWith(QUALIFIER) ? new SchemaContext(subject.split(":", 3)[1]) : DEFAULT;
   }
 
-  /** Stands for the whole context where a request takes a subject. */
+  /**
+   * Returns the context's subject prefix, such as {@code :.eu:}. Used as a subject in a request, it
+   * stands for the whole context.
+   */
   String prefix() {
     return ":" + name + ":";
   }
 
-  /** The references of a schema of this context, with subjects that mean the same anywhere. */
+  /**
+   * Returns the references with this context's prefix added to each unqualified subject, so that
+   * they resolve the same way from any context.
+   */
   List<SchemaText.Reference> qualified(List<SchemaText.Reference> references) {
     return references.stream()
         .map(it ->

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 public final class SchemaDiff {
   private static final int CONTEXT_LINES = 3;
 
-  /** Bounds time and memory. Past it, all between the first and the last change is replaced. */
+  /**
+   * The maximum edit distance that is searched, which bounds time and memory. Beyond it, all lines
+   * between the first and the last change are shown as replaced.
+   */
   private static final int MAX_EDITS = 500;
 
   private static final int MAX_LINES = 5_000;
@@ -27,12 +30,18 @@ public final class SchemaDiff {
 
   private SchemaDiff() {}
 
-  /** Empty if the schemas and their references are the same. */
+  /**
+   * Returns the changed lines between two schemas, with context. The list is empty if the schemas
+   * and their references are the same.
+   */
   public static List<Line> of(SchemaText before, SchemaText after) {
     return withContext(lines(linesOf(before), linesOf(after)));
   }
 
-  /** Also compares the metadata and the rules, in which alone two versions may differ. */
+  /**
+   * Returns the changed lines between two versions of a subject, including their metadata and
+   * rules, which may be the only difference.
+   */
   static List<Line> of(SubjectVersion before, SubjectVersion after) {
     return withContext(lines(linesOf(before), linesOf(after)));
   }
@@ -50,7 +59,7 @@ public final class SchemaDiff {
     return Stream.concat(references, schema.indented().lines()).toList();
   }
 
-  /** All lines of both texts. */
+  /** Returns the full diff of two texts: every line, marked as unchanged, added or removed. */
   static List<Line> lines(List<String> before, List<String> after) {
     int shorter = Math.min(before.size(), after.size());
     int head = 0;
@@ -75,8 +84,8 @@ public final class SchemaDiff {
   }
 
   /**
-   * Myers's algorithm. A row holds, for each number of removals among its edits, how many lines of
-   * the earlier text these edits get past.
+   * Computes a shortest diff with Myers's algorithm. There is one row for each number of edits; it
+   * holds, for each number of removals among them, how many lines of the earlier text they consume.
    */
   private static List<Line> shortest(List<String> before, List<String> after) {
     List<int[]> rows = new ArrayList<>();

@@ -12,7 +12,10 @@ public sealed interface SchemaId {
       return Integer.toString(id);
     }
 
-    /** The start of a key or a value with this schema, followed by the rest. */
+    /**
+     * Returns the payload prefixed with the magic byte and this schema ID, as a serializer writes a
+     * key or a value.
+     */
     byte[] before(byte[] rest) {
       return ByteBuffer.allocate(1 + Integer.BYTES + rest.length)
           .put((byte) 0)

@@ -15,9 +15,8 @@ public record SchemaText(
     String schema, @Json.OmitEmpty Optional<SchemaType> schemaType, List<Reference> references) {
 
   /**
-   * A version that a schema uses.
-   *
-   * @param name by which the schema knows it
+   * A reference from a schema to a version of another subject. @param name the name by which the
+   * schema refers to it
    */
   public record Reference(String name, String subject, int version) {}
 
@@ -25,7 +24,7 @@ public record SchemaText(
     return schemaType.orElse(SchemaType.AVRO);
   }
 
-  /** On many lines, for people. */
+  /** Returns the schema's text indented over several lines, for display. */
   public String indented() {
     return Schemas.indented(type(), schema);
   }

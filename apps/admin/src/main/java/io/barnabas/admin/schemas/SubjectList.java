@@ -17,7 +17,10 @@ public record SubjectList(List<Row> subjects, int total, boolean hasRegistry) {
   /** A subject with its latest version. */
   public record Row(String subject, SchemaType type, int version, int id) {}
 
-  /** As {@link #read}, but a cluster without a registry has an empty list. */
+  /**
+   * Reads a page of subjects, and returns an empty list instead of failing if the cluster has no
+   * registry.
+   */
   public static SubjectList readIfAny(Subjects registry, String contains, int from, int limit) {
     try {
       return read(registry, contains, from, limit);
@@ -30,9 +33,8 @@ public record SubjectList(List<Row> subjects, int total, boolean hasRegistry) {
   }
 
   /**
-   * Reads a page.
-   *
-   * @param contains a part of the name, in any case
+   * Reads a page of subjects, each with its latest version. @param contains a part of the name,
+   * matched without regard to case
    */
   public static SubjectList read(Subjects registry, String contains, int from, int limit) {
     String part = contains.toLowerCase(Locale.ROOT);

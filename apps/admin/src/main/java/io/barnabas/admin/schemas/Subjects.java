@@ -23,10 +23,16 @@ import java.util.function.Supplier;
  * the registry's own sentence if it is refused.
  */
 public final class Subjects {
-  /** So many of the longest names fit into a response. */
+  /**
+   * The page size for listing subjects, chosen so that a page of the longest names fits into a
+   * response.
+   */
   private static final int NAMES_PER_REQUEST = 2_000;
 
-  /** So many with the longest keys fit into a response. */
+  /**
+   * The maximum number of unsupported records that are requested, chosen so that they fit into a
+   * response even with the longest keys.
+   */
   private static final int MAX_UNSUPPORTED_RECORDS = 100;
 
   /** A stored schema that is served as text, but cannot be compared, and decodes no record. */
@@ -38,10 +44,9 @@ public final class Subjects {
   }
 
   /**
-   * The outcome of a trial.
-   *
-   * @param hasVersions whether there was anything to compare with
-   * @param problems each names the rule, the field and the remedy
+   * The result of a compatibility check of a schema against a subject. @param hasVersions whether
+   * there was anything to compare with @param problems each names the rule, the field and the
+   * remedy
    */
   public record Verdict(
       boolean isCompatible, boolean hasVersions, String level, List<String> problems) {}
@@ -90,7 +95,10 @@ public final class Subjects {
 
   private final RegistryClient client;
 
-  /** Asks with the user's credentials. The reports stay the caller's. */
+  /**
+   * Creates a registry client that sends its requests with the user's credentials. The caller
+   * closes {@code reports}.
+   */
   public Subjects(Reports reports) {
     client = new RegistryClient(reports);
   }
@@ -114,17 +122,17 @@ public final class Subjects {
     } while (names.size() == NAMES_PER_REQUEST);
   }
 
-  /** In ascending order, without the deleted ones. */
+  /** Returns the subject's version numbers in ascending order, without the deleted ones. */
   public List<Integer> versions(String subject) {
     return client.get(path(subject) + "/versions", Numbers.class).body().stream().sorted().toList();
   }
 
-  /** A version; the latest if no number is given. */
+  /** Reads a version of a subject, or the latest if no number is given. */
   public SubjectVersion version(String subject, OptionalInt number) {
     return read(subject, number.isPresent() ? Integer.toString(number.getAsInt()) : "latest");
   }
 
-  /** Empty if the subject has no version. */
+  /** Returns the latest version of a subject, or empty if it has none. */
   public Optional<SubjectVersion> latest(String subject) {
     return unlessMissing(() -> version(subject, OptionalInt.empty()));
   }
@@ -214,7 +222,8 @@ public final class Subjects {
     for (SchemaText.Reference each : schema.references()) {
       if (names.add(each.name())) {
         SchemaText used = read(each.subject(), each.version() + "?deleted=true").text();
-        // It counts before its own references are read, so that a long chain ends early.
+        // The reference counts toward the limits before its own are read, so that a long chain
+        // fails early.
         Referenced referenced = new Referenced(each.name(), used.schema());
         int place = found.size();
         found.add(referenced);
@@ -279,7 +288,10 @@ public final class Subjects {
         .map(SubjectVersion::subject);
   }
 
-  /** Returns the new version, or the one that has this schema already. */
+  /**
+   * Registers a schema under a subject. Returns the new version, or the existing one that already
+   * has this schema.
+   */
   public SubjectVersion register(String subject, SchemaText schema, boolean normalizes) {
     String query = "?normalize=" + normalizes;
     String body = Json.of(schema);
@@ -308,8 +320,7 @@ public final class Subjects {
   }
 
   /**
-   * What the built-in registry does not serve.
-   *
+   * Returns the records of {@code _schemas} that the built-in registry does not serve in full.
    * @return empty if the cluster has no built-in registry, or one of an earlier release
    */
   public Optional<UnsupportedRecords> unsupported() {
@@ -324,7 +335,10 @@ public final class Subjects {
     }
   }
 
-  /** Lets the built-in registry parse all schemas that the user may see, which takes a while. */
+  /**
+   * Returns the stored schemas that the built-in registry cannot parse. It has the registry parse
+   * all schemas that the user may see, which takes a while.
+   */
   public List<Unparsable> unparsable() {
     List<Unparsable> all = new ArrayList<>();
     for (OptionalInt from = OptionalInt.of(0); from.isPresent(); ) {

@@ -9,16 +9,13 @@ import java.util.Optional;
 
 /**
  * The records of {@code _schemas} that the built-in registry does not serve in full. Another
- * registry has written them.
- *
- * @param count of all, even those that the user may not see
- * @param records the oldest of those that the user may see
+ * registry has written them. @param count the number of all such records, even those that the user
+ * may not see @param records the oldest of those that the user may see
  */
 public record UnsupportedRecords(long count, List<Entry> records) {
   /**
-   * One record.
-   *
-   * @param isSkipped false if a part of it is served
+   * One record of {@code _schemas} that is not served in full. @param isSkipped true if it is
+   * ignored entirely; false if a part of it is served
    */
   public record Entry(long offset, String key, String reason, boolean isSkipped) {
     public String sentences() {
@@ -27,7 +24,10 @@ public record UnsupportedRecords(long count, List<Entry> records) {
     }
   }
 
-  /** For {@code explain} and the status; empty if the count is 0. */
+  /**
+   * Returns the finding about unsupported records of {@code _schemas} for {@code explain} and
+   * {@code cluster status}, or empty if the count is 0.
+   */
   public static Optional<Finding> finding(long count) {
     return Optional.of(count)
         .filter(it -> it > 0)
@@ -41,7 +41,7 @@ public record UnsupportedRecords(long count, List<Entry> records) {
                     ShellCommand.of("schemas unsupported")));
   }
 
-  /** Empty if all records are listed. */
+  /** Returns a sentence on how many unsupported records are not listed, or empty if all are. */
   public Optional<String> aboutUnlisted() {
     return Optional.of(count - records.size())
         .filter(rest -> rest > 0)

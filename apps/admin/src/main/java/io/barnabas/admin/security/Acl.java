@@ -33,9 +33,9 @@ public record Acl(
   }
 
   /**
-   * This ACL for Kafka's admin client. The principal may lack its type, as in the commands.
-   *
-   * @throws InvalidArgumentException if a part names no single thing
+   * Converts this ACL to Kafka's {@code AclBinding}. The principal may lack its type, as in the
+   * commands. @throws InvalidArgumentException if a part is empty, unknown, or valid only in a
+   * filter
    */
   AclBinding binding() {
     AclPermissionType type = AclPermissionType.fromString(permission);

@@ -15,7 +15,10 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 
 /** Creates some ACLs and deletes exactly some others. Replacing an ACL does both. */
 public record AclChange(List<AclBinding> created, List<AclBinding> deleted) {
-  /** Each is compared with all ACLs of the cluster. */
+  /**
+   * The maximum number of ACLs in one change, because each is compared with all ACLs of the
+   * cluster.
+   */
   private static final int MAX_ACLS = 100;
 
   public static AclChange of(List<Acl> create, List<Acl> delete) {
@@ -52,9 +55,9 @@ public record AclChange(List<AclBinding> created, List<AclBinding> deleted) {
   }
 
   /**
-   * Creates first, so that a replaced ACL leaves no gap.
-   *
-   * @param force whether the caller may lose permission to manage ACLs
+   * Applies the change, and returns its effect. ACLs are created before others are deleted, so that
+   * replacing one never interrupts access. @param force whether the caller may lose permission to
+   * manage ACLs
    */
   public AclEffect apply(Admin admin, Subject caller, boolean force) {
     AclEffect effect = effect(admin, caller, List.of());

@@ -32,8 +32,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Asks the nodes' authorizer before and after a change. An ACL can take away only what another ACL
- * for an overlapping resource allowed, or what was open to all, so only those cases are tried.
+ * Finds the permissions that an ACL change would remove, by running the nodes' authorizer on the
+ * ACLs before and after. A change can remove only what an ACL for an overlapping resource allowed,
+ * or what was open to all, so only those cases are tried.
  */
 final class AclComparison {
   private static final int MAX_LISTED = 100;
@@ -89,7 +90,11 @@ final class AclComparison {
         Math.max(losses.size(), denied.size()) > MAX_LISTED);
   }
 
-  /** The caller may manage ACLs now, so it is enough to look at the result. */
+  /**
+   * Returns whether the change would take Alter or Describe on the cluster from the caller, which
+   * could then no longer manage ACLs. The caller has both now, so only the state after the change
+   * is checked.
+   */
   private boolean locksOut(Subject caller, List<AclBinding> created, List<AclBinding> deleted) {
     return Stream.concat(created.stream(), deleted.stream())
             .anyMatch(each -> each.pattern().resourceType() == ResourceType.CLUSTER)

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public enum AclPreset {
   /**
-   * The workers of one cluster of Kafka Connect. The name is their group.id. The topics are those
-   * of Kafka's example file. Each sink reads as the group connect-NAME. Sources have transactions
-   * if exactly.once.source.support is enabled.
+   * The ACLs for the workers of one Kafka Connect cluster, named by their group.id. The topics are
+   * those of Kafka's example file. Each sink reads as the group connect-NAME. Sources have
+   * transactions if exactly.once.source.support is enabled.
    */
   CONNECT("connect", "group.id", "connect-cluster") {
     @Override
@@ -46,9 +46,9 @@ public enum AclPreset {
   },
 
   /**
-   * One application of Kafka Streams. The name is its application.id, which is also its group. The
-   * names of its own topics and transactions begin with it. The application deletes records that it
-   * has processed.
+   * The ACLs for one Kafka Streams application, named by its application.id, which is also its
+   * group and the prefix of its own topics and transactions. The application deletes records that
+   * it has processed.
    */
   STREAMS("streams", "application.id", null) {
     @Override
@@ -71,8 +71,8 @@ public enum AclPreset {
   },
 
   /**
-   * MirrorMaker 2 at the cluster from which it copies. The name is the alias of the other cluster.
-   * MirrorMaker notes here which offsets the copies have, and it copies its own heartbeats.
+   * The ACLs for MirrorMaker 2 in the source cluster, named by the alias of the target cluster.
+   * MirrorMaker writes its offset syncs there, and copies its own heartbeats.
    */
   MIRROR_SOURCE("mirror-source", "alias of the target cluster", null) {
     @Override
@@ -88,8 +88,8 @@ public enum AclPreset {
   },
 
   /**
-   * MirrorMaker 2 at the cluster to which it copies. The name is the alias of the other cluster.
-   * MirrorMaker may not copy ACLs: with that operation it could allow itself everything.
+   * The ACLs for MirrorMaker 2 in the target cluster, named by the alias of the source cluster.
+   * They do not let it copy ACLs, because with that permission it could allow itself everything.
    */
   MIRROR_TARGET("mirror-target", "alias of the source cluster", null) {
     @Override
@@ -108,7 +108,7 @@ public enum AclPreset {
     }
   },
 
-  /** Confluent's Schema Registry. The name is its schema.registry.group.id. */
+  /** The ACLs for Confluent's Schema Registry, named by its schema.registry.group.id. */
   SCHEMA_REGISTRY("schema-registry", "group", "schema-registry") {
     @Override
     void addTo(Rules rules, String group) {
@@ -119,7 +119,7 @@ public enum AclPreset {
     }
   },
 
-  /** A console that shows everything and changes nothing. The name is a topic, or * for all. */
+  /** The ACLs for a read-only console. The name is the topic that it may read, or * for all. */
   CONSOLE("console", "topic", "*") {
     @Override
     void addTo(Rules rules, String topics) {
@@ -145,7 +145,10 @@ public enum AclPreset {
 
   private final String program;
 
-  /** What the name after the program is, for the error that asks for it. */
+  /**
+   * What the name that follows the program in the command stands for, such as application.id. It
+   * appears in the error about a missing name.
+   */
   private final String meaning;
 
   private final @Nullable String usualName;
@@ -157,8 +160,8 @@ public enum AclPreset {
   }
 
   /**
-   * MirrorMaker runs a worker of Connect in each of the two clusters. The worker writes heartbeats,
-   * and its group and topics are named after the other cluster.
+   * Adds the ACLs for the Connect worker that MirrorMaker runs in each of the two clusters. The
+   * worker writes heartbeats, and its group and topics are named after the other cluster.
    */
   private static void addMirrorWorker(Rules rules, String other) {
     for (String store : List.of("configs", "offsets", "status")) {

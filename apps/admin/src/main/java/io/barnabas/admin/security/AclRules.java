@@ -23,12 +23,14 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The settings by which one broker applies ACLs.
- *
- * @param isEnforced whether it refuses anything
+ * The settings by which one broker applies ACLs. @param isEnforced whether an authorizer is
+ * configured; without one, all requests are allowed
  */
 public record AclRules(Authorizer authorizer, boolean isEnforced) {
-  /** Assumed if the settings cannot be read: only an authorizer refuses to show them. */
+  /**
+   * The rules assumed if a broker's settings cannot be read: ACLs enforced, and no super users.
+   * Only a broker with an authorizer refuses to show its settings.
+   */
   public static final AclRules STRICT = new AclRules(new Authorizer(Set.of(), false), true);
 
   static AclRules read(Admin admin) {
@@ -45,7 +47,10 @@ public record AclRules(Authorizer authorizer, boolean isEnforced) {
     return new AclRules(authorizer, !value(settings, "authorizer.class.name").isEmpty());
   }
 
-  /** Empty without DescribeConfigs on the cluster. Asks first, because a denial is audited. */
+  /**
+   * Reads a broker's authorizer settings, or returns empty if the user lacks DescribeConfigs on the
+   * cluster. The permission is checked first, because a denial would be audited.
+   */
   public static Optional<AclRules> readIfAllowed(Admin admin) {
     DescribeClusterOptions options = new DescribeClusterOptions().includeAuthorizedOperations(true);
     Set<AclOperation> allowed =

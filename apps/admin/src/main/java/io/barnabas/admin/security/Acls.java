@@ -26,8 +26,8 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 public final class Acls {
   /**
-   * An admin client with this id may manage ACLs even where they are not enforced. Kafka's tools
-   * may not.
+   * The client ID with which an admin client may manage ACLs even where they are not enforced.
+   * Kafka's tools may not.
    */
   public static final String CLIENT_ID = "barnabas-acls";
 
@@ -70,7 +70,10 @@ public final class Acls {
     return sorted(Blocking.await(admin.deleteAcls(filters).all()));
   }
 
-  /** Decides as the nodes do, from the cluster's ACLs and the settings of one broker. */
+  /**
+   * Evaluates whether a principal may perform an operation on a resource, as the nodes would, from
+   * the cluster's ACLs and the settings of one broker.
+   */
   public static Decision test(
       Admin admin, Subject subject, AclOperation operation, ResourcePattern resource) {
     Collection<AclBinding> acls = Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values());

@@ -29,7 +29,8 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
   private static final int LIMIT_MS = 5_000;
 
   /**
-   * Asks all brokers, because each has its own file. Skips those that this machine cannot reach.
+   * Reads the users' roles from all brokers, because each has its own configuration file. Brokers
+   * that this machine cannot reach are skipped.
    */
   public static ProtectedUsers read(Admin admin, NodeClient client) {
     Collection<Node> brokers = Blocking.await(admin.describeCluster().nodes());
@@ -60,8 +61,7 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
   }
 
   /**
-   * Returns if all these users may be deleted.
-   *
+   * Checks that deleting these users would not lock out nodes, administrators or the caller.
    * @throws AdminException with a line for each user that is needed
    */
   public void checkDeletion(List<String> users) {
@@ -80,7 +80,10 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
     return reason(user, leavesSuperUser(List.of(user)));
   }
 
-  /** Why a user must not get a new password alone; empty if it may. */
+  /**
+   * Returns a warning if changing only this user's password would break the connections between
+   * nodes, and otherwise empty.
+   */
   public Optional<String> passwordRisk(String user) {
     return has(user, UserRole.NODE)
         ? Optional.of(

@@ -78,11 +78,9 @@ public final class Tokens {
   }
 
   /**
-   * Ends the tokens that a user owns or has asked for. A token that names the user only as a
-   * renewer belongs to the job of another user, and stays.
-   *
-   * @return their ids; empty if this client is not authenticated in a way that allows token
-   *     requests
+   * Expires the tokens that a user owns or has requested. A token that names the user only as a
+   * renewer belongs to the job of another user, and stays. @return their ids; empty if this client
+   * is not authenticated in a way that allows token requests
    */
   static Optional<List<String>> expireAllOf(Admin admin, String name) {
     KafkaPrincipal user = user(name);
@@ -101,7 +99,7 @@ public final class Tokens {
     return ended;
   }
 
-  /** Ends one token, and returns the time of its end. */
+  /** Expires one token immediately, and returns its expiry time in epoch milliseconds. */
   private static long end(Admin admin, byte[] hmac) {
     ExpireDelegationTokenOptions atOnce =
         new ExpireDelegationTokenOptions().expiryTimePeriodMs(AT_ONCE);
@@ -121,7 +119,10 @@ public final class Tokens {
     }
   }
 
-  /** Requests name a token by its HMAC. That is a secret, and must not be an argument. */
+  /**
+   * Looks up the HMAC of the token with this ID. Requests identify a token by its HMAC, but that is
+   * a secret and must not be a command-line argument.
+   */
   private static byte[] hmac(Admin admin, String id) {
     return Blocking.await(admin.describeDelegationToken().delegationTokens()).stream()
         .filter(token -> token.tokenInfo().tokenId().equals(id))

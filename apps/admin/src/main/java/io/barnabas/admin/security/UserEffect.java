@@ -8,12 +8,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 
 /**
- * What depends on a user's password.
- *
- * @param deletionRisk why deleting the user needs {@code force}
- * @param passwordRisk why a new password needs {@code force}
- * @param clients the first of the connected clients with this principal
- * @param acls the ACLs that name the user, which outlast it
+ * What would be affected by deleting a user or changing its password. @param deletionRisk why
+ * deleting the user needs {@code force} @param passwordRisk why a new password needs {@code force}
+ * @param clients the first of the connected clients with this principal @param acls the number of
+ * ACLs that name the user, which remain after its deletion
  */
 public record UserEffect(
     String user,
@@ -26,9 +24,8 @@ public record UserEffect(
   private static final int MAX_CLIENTS = 20;
 
   /**
-   * Changes nothing.
-   *
-   * @param clients the cluster's clients, as far as they are known
+   * Previews what deleting the user or changing its password would affect, without changing
+   * anything. @param clients the cluster's clients, as far as they are known
    */
   public static UserEffect of(
       Admin admin, ProtectedUsers needed, List<ClientView> clients, String user) {

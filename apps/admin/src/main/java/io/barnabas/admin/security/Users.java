@@ -23,9 +23,8 @@ public final class Users {
   public record User(String user, List<String> mechanisms) {}
 
   /**
-   * A deleted user.
-   *
-   * @param endedTokens see {@link Tokens#expireAllOf}
+   * The result of deleting a user. @param endedTokens the IDs of its delegation tokens that were
+   * expired; empty if this client may not make token requests
    */
   public record Deleted(
       String user,
@@ -64,7 +63,10 @@ public final class Users {
     }
   }
 
-  /** Deletes the passwords first, so that no new connection can ask for further tokens. */
+  /**
+   * Deletes a user's SCRAM credentials, and then expires its delegation tokens. In that order, no
+   * new connection can obtain further tokens.
+   */
   public static Deleted delete(Admin admin, String user) {
     List<ScramCredentialInfo> credentials = credentials(admin, user);
     for (ScramCredentialInfo credential : credentials) {
@@ -83,7 +85,8 @@ public final class Users {
   }
 
   /**
-   * None for a user that authenticates otherwise, or that is deleted already. It may have tokens.
+   * Returns a user's SCRAM credentials. There are none for a user that authenticates in another way
+   * or is already deleted, although it may still have tokens.
    */
   private static List<ScramCredentialInfo> credentials(Admin admin, String user) {
     try {

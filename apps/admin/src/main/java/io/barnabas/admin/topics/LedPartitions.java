@@ -38,7 +38,10 @@ public final class LedPartitions {
   public record Bounds(
       SortedMap<TopicPartition, Long> starts, SortedMap<TopicPartition, Long> ends) {}
 
-  /** Describes the topics of the wanted partitions. Leaves out deleted topics. */
+  /**
+   * Looks up which of the wanted partitions have a leader. Partitions of deleted topics are left
+   * out.
+   */
   public static LedPartitions find(Admin admin, Set<TopicPartition> wanted) {
     Set<String> names = wanted.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     List<TopicDescription> topics =
@@ -46,7 +49,7 @@ public final class LedPartitions {
     return of(admin, topics).only(wanted::contains);
   }
 
-  /** Those of topics that have just been described. */
+  /** Selects the partitions that have a leader from topic descriptions that were just read. */
   public static LedPartitions of(Admin admin, Collection<TopicDescription> topics) {
     return new LedPartitions(
         admin,
@@ -83,7 +86,10 @@ public final class LedPartitions {
     return await(ask(OffsetSpec.latest(), isolation));
   }
 
-  /** Sends both requests before it waits for either. */
+  /**
+   * Reads the partitions' log start offsets and their readable end offsets, with both requests in
+   * parallel.
+   */
   public Bounds bounds(IsolationLevel isolation) {
     ListOffsetsResult starts = ask(OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
     ListOffsetsResult ends = ask(OffsetSpec.latest(), isolation);

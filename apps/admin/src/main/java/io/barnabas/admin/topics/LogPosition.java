@@ -10,12 +10,12 @@ public sealed interface LogPosition {
   /** The oldest record. */
   record Beginning() implements LogPosition {}
 
-  /** Behind the last record. */
+  /** The end of the partition, just after its last record. */
   record End() implements LogPosition {}
 
   record Offset(long offset) implements LogPosition {}
 
-  /** This many records before the end. */
+  /** The position that lies this many offsets before the end of the partition. */
   record BeforeEnd(long records) implements LogPosition {}
 
   /** The first record that is not older than a time. */
@@ -25,9 +25,8 @@ public sealed interface LogPosition {
   record Since(Duration age) implements LogPosition {}
 
   /**
-   * The time of this start in milliseconds since 1970; empty if the start is not given by time.
-   *
-   * @param nowMs the time that durations end at
+   * Returns the timestamp that this position refers to, in epoch milliseconds, or empty if it is
+   * not given by time. @param nowMs the current time, from which an age is counted back
    */
   default OptionalLong time(long nowMs) {
     return switch (this) {

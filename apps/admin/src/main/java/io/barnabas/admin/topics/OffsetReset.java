@@ -6,25 +6,22 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The way to choose a group's new offsets. */
 public sealed interface OffsetReset {
-  /** To a place in each partition. */
+  /** A reset of a group's offsets to a position in each partition. */
   record To(LogPosition where) implements OffsetReset {}
 
-  /** This many offsets away from the committed offset. */
+  /** A reset that shifts the committed offset by this many offsets, backward if negative. */
   record By(long offsets) implements OffsetReset {}
 
   /**
-   * The offsets of a partition.
-   *
-   * @param start its first offset
-   * @param end behind its last record
-   * @param atTime the first offset at or after {@link #time}; -1 if all records are older
+   * The offsets of a partition from which a reset computes the new one. @param start the log start
+   * offset @param end the offset after the last record @param atTime the first offset at or after
+   * {@link #time}; -1 if all records are older
    */
   record Known(OptionalLong committed, long start, long end, OptionalLong atTime) {}
 
   /**
-   * The time whose offsets must be known, in milliseconds since 1970.
-   *
-   * @param nowMs the time that durations end at
+   * Returns the timestamp whose offsets must be looked up for this reset, in epoch milliseconds, or
+   * empty if it is not by time. @param nowMs the current time, from which an age is counted back
    */
   default OptionalLong time(long nowMs) {
     return this instanceof To(LogPosition where) ? where.time(nowMs) : OptionalLong.empty();

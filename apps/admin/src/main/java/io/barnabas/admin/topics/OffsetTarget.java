@@ -13,15 +13,13 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The offset in a partition that a user has named.
- *
- * @param then the named offset, between the partition's start and its end
+ * The target offset of a reset or a trim in one partition, with the partition's start and end
+ * offsets. @param then the target offset, between the start and the end
  */
 public record OffsetTarget(@Json.Inline TopicPartition id, long start, long then, long end) {
   /**
-   * Asks the leaders, and returns the targets by topic and partition.
-   *
-   * @throws AdminException if a partition has no leader
+   * Resolves a reset to an offset in each wanted partition by asking the leaders. The result is
+   * sorted by topic and partition. @throws AdminException if a partition has no leader
    */
   public static List<OffsetTarget> read(
       Admin admin,

@@ -17,10 +17,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * A page of partitions, with what each broker knows of its replicas.
- *
- * @param topic the sums of the topic, if the query names one
- * @param total the partitions that the query selects, on all pages
+ * A page of partitions, with each broker's report on its replicas. @param topic the totals of the
+ * topic, if the query names one @param total the number of partitions that the query selects, on
+ * all pages
  */
 public record PartitionPage(
     long timeMs,
@@ -29,10 +28,9 @@ public record PartitionPage(
     List<PartitionView> partitions,
     List<MissingNode> missing) {
   /**
-   * Asks all brokers.
-   *
-   * @throws UnknownTopicOrPartitionException if the query's topic does not exist
-   * @throws RuntimeException as {@link Responses#orThrow}, if no broker reports
+   * Reads a page of partitions, merged from the reports of all brokers. @throws
+   * UnknownTopicOrPartitionException if the query's topic does not exist @throws RuntimeException
+   * if no broker reports; see {@link Responses#orThrow}
    */
   public static PartitionPage read(Reports reports, PartitionsQuery query) {
     Responses<PartitionsReport> responses = reports.askAll(query);

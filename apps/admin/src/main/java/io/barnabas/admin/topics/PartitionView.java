@@ -33,20 +33,21 @@ public record PartitionView(
     List<Integer> elr,
     Optional<Event> leaderEvent,
     List<ReplicaPosition> replicas) {
-  /** The node that has told a replica's offsets. */
+  /** Which node reported a replica's offsets. */
   public enum Source {
-    /** Its own node. */
+    /** The replica's own node reported its offsets. */
     OWN,
-    /** Its node gave no report; the offsets are those of its last fetch from the leader. */
+    /**
+     * The replica's node gave no report, so the offsets are those of its last fetch, as the leader
+     * reports them.
+     */
     LEADER,
     NONE
   }
 
   /**
-   * One replica. See {@link ReplicaReport} for its numbers.
-   *
-   * @param lag the offsets that it lacks of the leader's log
-   * @param outOfSyncEvent why it is outside the ISR
+   * The state and offsets of one replica; {@link ReplicaReport} explains the numbers. @param lag
+   * how many offsets of the leader's log it lacks @param outOfSyncEvent why it is outside the ISR
    */
   public record ReplicaPosition(
       int node,
@@ -78,10 +79,8 @@ public record PartitionView(
   }
 
   /**
-   * Merges the nodes' reports.
-   *
-   * @param newest by the newest metadata
-   * @param events those that explain this partition's present state
+   * Merges the nodes' reports on one partition. @param newest the report of the node with the
+   * newest metadata @param events the events that explain this partition's present state
    */
   static PartitionView of(
       PartitionsReport.Partition newest,
@@ -144,8 +143,8 @@ public record PartitionView(
         leader.flatMap(it -> logEnd.map(end -> Math.max(0, it.logEndOffset() - end))),
         own.map(ReplicaReport::bytes),
         seen.flatMap(it -> boxed(it.sinceFetchMs())),
-        // A new leader counts from its election, which says nothing of a replica that it never
-        // heard.
+        // A new leader counts from its election, which is meaningless for a replica that has never
+        // fetched from it.
         seen.filter(it -> it.logEndOffset().isPresent())
             .map(ReplicaReport.Follower::sinceCaughtUpMs),
         seen.filter(ReplicaReport.Follower::isRefusing).isPresent(),

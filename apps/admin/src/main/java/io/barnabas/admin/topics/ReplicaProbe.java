@@ -36,13 +36,9 @@ public final class ReplicaProbe implements Closeable {
   private final NodeClient client;
 
   /**
-   * The progress that a replica reports.
-   *
-   * @param leaderEpoch the newest one in its log
-   * @param startOffset where its log begins
-   * @param endOffset where its log ends
-   * @param highWatermark the replica knows that all in-sync replicas have the records below this
-   *     offset
+   * The offsets that a replica reports for its own log. @param leaderEpoch the newest leader epoch
+   * in its log @param startOffset its log start offset @param endOffset its log end offset @param
+   * highWatermark its high watermark, below which all in-sync replicas have the records
    */
   public record Progress(
       OptionalInt leaderEpoch,
@@ -56,9 +52,8 @@ public final class ReplicaProbe implements Closeable {
   }
 
   /**
-   * Opens no connection yet.
-   *
-   * @param properties as for an admin client
+   * Creates a probe, which connects on first use. @param properties the configuration of an admin
+   * client
    */
   public ReplicaProbe(Properties properties) {
     client = new NodeClient(properties, true);

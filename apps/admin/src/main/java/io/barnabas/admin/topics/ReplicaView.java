@@ -84,7 +84,10 @@ public record ReplicaView(
     return replicas;
   }
 
-  /** Never negative: a replica that was asked after the leader may report a later end. */
+  /**
+   * Returns how many offsets a replica is behind the leader, or empty if either end is unknown. It
+   * is never negative, although a replica that was asked after the leader may report a later end.
+   */
   private static OptionalLong lag(OptionalLong leaderEnd, OptionalLong end) {
     return leaderEnd.isPresent() && end.isPresent()
         ? OptionalLong.of(Math.max(0, leaderEnd.getAsLong() - end.getAsLong()))

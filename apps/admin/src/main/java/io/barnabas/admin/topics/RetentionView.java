@@ -11,19 +11,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What keeps the oldest records of a topic's partitions, the largest first. Their leaders say that,
- * so a partition without one is left out.
- *
- * @param omitted how many smaller partitions are left out
+ * What keeps the oldest records of a topic's partitions from being deleted, the largest partition
+ * first. The leaders report this, so a partition without one is left out. @param omitted how many
+ * smaller partitions are left out
  */
 public record RetentionView(
     long timeMs, List<PartitionRetention> partitions, int omitted, List<MissingNode> missing) {
   private static final int MAX_PARTITIONS = 200;
 
   /**
-   * Asks all brokers.
-   *
-   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
+   * Reads the retention state of a topic's partitions from all brokers. @throws RuntimeException if
+   * no broker reports; see {@link Responses#orThrow}
    */
   public static RetentionView read(Reports reports, RetentionQuery query) {
     Responses<RetentionReport> responses = reports.askAll(query);

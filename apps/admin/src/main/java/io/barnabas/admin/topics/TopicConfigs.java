@@ -35,7 +35,10 @@ public record TopicConfigs(Map<String, Config> byTopic) {
         .map(ConfigEntry::value);
   }
 
-  /** Whether cleanup.policy has {@code compact} or {@code delete}. */
+  /**
+   * Returns whether the topic's cleanup.policy includes the given policy, {@code compact} or {@code
+   * delete}. Returns false if the settings are unknown.
+   */
   public boolean hasPolicy(String topic, String policy) {
     return value(topic, "cleanup.policy").orElse("").contains(policy);
   }

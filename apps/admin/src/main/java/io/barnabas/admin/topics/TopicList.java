@@ -30,7 +30,9 @@ public record TopicList(
   /** Reading stops once it has this many topics. */
   private static final int MAX_TOPICS = 20_000;
 
-  /** Except for NAME, the highest comes first. */
+  /**
+   * The sort order of a list of topics. NAME is ascending; the others put the highest value first.
+   */
   public enum Order {
     NAME,
     PROBLEMS,
@@ -56,10 +58,9 @@ public record TopicList(
   }
 
   /**
-   * Asks all brokers.
-   *
-   * @param hasOtherProblem than those of partitions, for the order
-   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
+   * Reads a sorted page of topics, with totals from all brokers. @param hasOtherProblem whether a
+   * topic has a problem beyond the state of its partitions, for sorting by problems @throws
+   * RuntimeException if no broker reports; see {@link Responses#orThrow}
    */
   public static TopicList read(
       Reports reports, Selection selection, Predicate<TopicReport> hasOtherProblem) {

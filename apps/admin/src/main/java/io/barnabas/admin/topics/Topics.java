@@ -73,11 +73,7 @@ public final class Topics {
     };
   }
 
-  /**
-   * Returns if none of these topics is internal.
-   *
-   * @throws AdminException if one is
-   */
+  /** Checks that none of these topics is internal. @throws AdminException if one is */
   static void refuseInternal(Collection<String> topics) {
     List<String> internal =
         topics.stream().filter(TopicImage::isInternal).distinct().sorted().toList();
@@ -103,9 +99,8 @@ public final class Topics {
   }
 
   /**
-   * Returns if a topic is still the one that the user has seen.
-   *
-   * @throws AdminException if it has another id
+   * Checks that a topic still has the ID that the user saw earlier. @throws AdminException if it
+   * was deleted and created again
    */
   public static void requireSame(TopicDescription topic, Uuid seenId) {
     if (!topic.topicId().equals(seenId)) {
@@ -121,8 +116,8 @@ public final class Topics {
   }
 
   /**
-   * Describes topics that some broker has shown. One that the responding broker does not know is
-   * deleted or new, so it is left out only once that broker has had time to catch up.
+   * Describes topics that a broker has listed. A topic that the responding broker does not have may
+   * be new rather than deleted, so it is left out only after that broker has had time to catch up.
    */
   private static List<TopicDescription> describeUnlessDeleted(Admin admin, Set<String> names) {
     Set<String> unknown = new HashSet<>(names);
@@ -144,7 +139,10 @@ public final class Topics {
         admin.listTopics(new ListTopicsOptions().listInternal(withInternal)).names());
   }
 
-  /** Leaves out the topics that the responding broker does not know. */
+  /**
+   * Describes the named topics, and leaves out those that are not in the responding broker's
+   * metadata.
+   */
   public static List<TopicDescription> describeExisting(Admin admin, Set<String> names) {
     return LedPartitions.existing(admin.describeTopics(names).topicNameValues().values());
   }

@@ -33,7 +33,10 @@ public record Trim(boolean isExecuted, List<OffsetTarget> partitions) {
     return new Trim(false, targets);
   }
 
-  /** A mistyped offset, or a time in milliseconds, must not delete all records. */
+  /**
+   * Throws if the offset is beyond the partition's end, so that a mistyped offset, or a time in
+   * milliseconds, does not delete all records.
+   */
   private static void checkWithin(long offset, OffsetTarget target) {
     if (offset > target.end()) {
       throw new AdminException(

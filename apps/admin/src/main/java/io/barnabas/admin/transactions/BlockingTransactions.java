@@ -8,7 +8,10 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** Tells a reader of committed records why it stops before the end of partitions. */
 public final class BlockingTransactions {
-  /** Each partition may take a request to a coordinator. */
+  /**
+   * The maximum number of held-up partitions that are described, because each may take a request to
+   * a coordinator.
+   */
   private static final int MAX_NAMED = 5;
 
   private BlockingTransactions() {}

@@ -20,11 +20,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
- * A partition with an open transaction. Consumers that read only committed records must wait for
- * its end.
- *
- * @param records the number of records that these consumers cannot read yet
- * @param producer the producer of the oldest open transaction
+ * A partition in which an open transaction blocks read_committed consumers until it ends. @param
+ * records the number of records that these consumers cannot read yet @param producer the producer
+ * of the oldest open transaction
  */
 public record HeldUpPartition(
     @Json.Inline TopicPartition id, long records, @Json.Ignore ProducerState producer) {
@@ -78,9 +76,9 @@ public record HeldUpPartition(
   }
 
   /**
-   * Asks the leaders again, and keeps the partitions that the same transaction still holds up. A
-   * coordinator forgets a partition when it has its marker. So a transaction hangs only if it is
-   * open both before and after the coordinators were asked.
+   * Asks the leaders again, and returns the partitions that the same transaction still holds up. A
+   * coordinator drops a partition from a transaction once its marker is written, so a transaction
+   * hangs only if it is open both before and after the coordinators were asked.
    */
   static List<HeldUpPartition> stillHeld(Admin admin, List<HeldUpPartition> before) {
     DescribeProducersResult described =
@@ -100,7 +98,7 @@ public record HeldUpPartition(
         && transaction.topicPartitions().contains(id);
   }
 
-  /** Such as {@code notes-0: 12 records}. */
+  /** Formats the partition and its blocked records, such as {@code notes-0: 12 records}. */
   @Override
   public String toString() {
     return "%s: %s".formatted(id, Amounts.count(records, "record"));

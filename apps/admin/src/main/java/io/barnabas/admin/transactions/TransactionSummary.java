@@ -89,7 +89,10 @@ public record TransactionSummary(
     return behind(admin, HeldUpPartition.of(admin, partitions));
   }
 
-  /** As {@link #holdingUp}, for partitions that are known to be held up. */
+  /**
+   * Returns the transactions that hold up these partitions, which are already known to be held up;
+   * see {@link #holdingUp}.
+   */
   static List<TransactionSummary> behind(Admin admin, List<HeldUpPartition> held) {
     if (held.isEmpty()) {
       return List.of();
@@ -111,14 +114,20 @@ public record TransactionSummary(
     return List.copyOf(all);
   }
 
-  /** Such as {@code the transaction billing-1}, to go on in a sentence. */
+  /**
+   * Returns a phrase that names the transaction in a message, such as {@code the transaction
+   * billing-1}.
+   */
   public String inWords() {
     return transaction
         .map(id -> "the transaction " + Printable.shortened(id, MAX_SHOWN_ID_LENGTH))
         .orElse("a transaction of producer " + producer);
   }
 
-  /** Describes a transaction, and takes its partitions out of the unknown ones. */
+  /**
+   * Describes a listed transaction, and removes the partitions that it holds up from {@code
+   * unknown}, the partitions not yet attributed to any transaction.
+   */
   private static Optional<TransactionSummary> claim(
       Admin admin, TransactionListing listing, List<HeldUpPartition> unknown) {
     return describe(admin, listing.transactionalId())
@@ -144,7 +153,10 @@ public record TransactionSummary(
     return ENDED.contains(state);
   }
 
-  /** Empty if the coordinator has forgotten it meanwhile. */
+  /**
+   * Describes the transaction of a transactional ID, or returns empty if its coordinator no longer
+   * has that ID.
+   */
   static Optional<TransactionDescription> describe(Admin admin, String id) {
     DescribeTransactionsResult response = admin.describeTransactions(List.of(id));
     try {

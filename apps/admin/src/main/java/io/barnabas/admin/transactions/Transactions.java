@@ -23,9 +23,8 @@ public final class Transactions {
   private Transactions() {}
 
   /**
-   * Asks a transaction's coordinator for it.
-   *
-   * @throws AdminException if no coordinator knows it, or the cluster has no transactions yet
+   * Reads the state of a transactional ID from its coordinator. @throws AdminException if no
+   * coordinator has the ID, or the cluster does not support transactions yet
    */
   static TransactionDescription describe(Admin admin, String id) {
     try {
@@ -53,10 +52,9 @@ public final class Transactions {
   }
 
   /**
-   * Aborts the open transactions that no coordinator knows.
-   *
-   * @param partition as {@link PartitionChoice} parses it
-   * @param aborted takes each partition after its abort
+   * Aborts the hanging transactions in some partitions: those that are open in the log, but that no
+   * coordinator has. @param partition as {@link PartitionChoice} parses it @param aborted receives
+   * each partition after its abort
    */
   public static void abortHanging(
       Admin admin, String partition, Consumer<HeldUpPartition> aborted) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Amounts as people read them. */
+/** Formats counts, sizes, durations, times and lists for messages. */
 public final class Amounts {
   private static final String[] BYTE_UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
 
@@ -19,7 +19,10 @@ public final class Amounts {
     return String.format(Locale.ROOT, "%,d", count);
   }
 
-  /** The right form of a noun, such as {@code 1 record} or {@code 2 records}. */
+  /**
+   * Formats a count with the singular or plural of a noun, such as {@code 1 record} or {@code 2
+   * records}.
+   */
   public static String count(long count, String noun) {
     return count(count) + " " + noun + (count == 1 ? "" : "s");
   }

@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Times as people write them. */
+/** Parses and formats times and durations, and reads the clock that a simulation can replace. */
 public final class Times {
   private Times() {}
 

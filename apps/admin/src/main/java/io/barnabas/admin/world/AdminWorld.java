@@ -7,16 +7,23 @@ import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * What a node's {@code World} is to the node, in the terms of Kafka's clients. It belongs to the
+ * The clock, threads and sockets that the admin library uses, in the terms of Kafka's clients, so
+ * that a simulation can replace them as it replaces a node's {@code World}. It is bound to the
  * calling thread, because views are static functions of the clients that they are given.
  */
 public interface AdminWorld {
-  /** Unbound outside a simulation. */
+  /**
+   * The simulated world of the current thread. Outside a simulation it is unbound, and the real one
+   * is used.
+   */
   ScopedValue<AdminWorld> BOUND = ScopedValue.newInstance();
 
   /** The connections of one client. */
   interface Sockets extends Selectable, HostResolver {
-    /** Whether the last poll found bytes of a node, be they only of a handshake. */
+    /**
+     * Returns whether the last poll found bytes from the node with this ID, even if they are only
+     * part of a handshake.
+     */
     boolean wasReadable(String id);
   }
 
@@ -29,6 +36,9 @@ public interface AdminWorld {
   /** Starts a virtual thread in this world. */
   void start(String name, Runnable body);
 
-  /** Opens no connection yet. The pool gives the memory for responses. */
+  /**
+   * Creates the socket layer for one client, without connecting yet. Responses are read into memory
+   * from the given pool.
+   */
   Sockets sockets(AdminClientConfig config, MemoryPool responses);
 }

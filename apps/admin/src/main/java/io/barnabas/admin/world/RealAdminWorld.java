@@ -57,7 +57,10 @@ enum RealAdminWorld implements AdminWorld {
       return InetAddress.getAllByName(host);
     }
 
-    /** Kafka's client does not report the bytes of a handshake. The selection key shows them. */
+    /**
+     * Returns whether bytes from the node were readable at the last poll. It uses the selection
+     * key, because Kafka's client does not report the bytes of a handshake.
+     */
     @Override
     public boolean wasReadable(String id) {
       KafkaChannel channel = channel(id);

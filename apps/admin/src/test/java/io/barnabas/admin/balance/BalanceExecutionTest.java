@@ -226,7 +226,7 @@ class BalanceExecutionTest {
   }
 
   @Test
-  void someAreMovedAtATime() {
+  void partitionsMoveInBatchesOfTheGivenSize() {
     cluster.unelected.put(P1, new PreferredLeaderNotAvailableException("it is not there"));
     run(
         0,
@@ -245,7 +245,7 @@ class BalanceExecutionTest {
   }
 
   @Test
-  void thoseOnTheirWayAreWaitedForAndTheirLimitsTakenAway() {
+  void runningMovesAreAwaitedAndTheirThrottlesRemoved() {
     PartitionReassignment way = new PartitionReassignment(List.of(1, 2, 3), List.of(3), List.of(1));
     cluster.moving.put(U0, way);
     cluster.settings.put("1/leader.replication.throttled.rate", "7");
@@ -332,7 +332,7 @@ class BalanceExecutionTest {
   }
 
   @Test
-  void noMoveBeginsBesideThatOfADeletedTopic() {
+  void noMoveOfABatchBeginsIfOneTopicIsDeleted() {
     cluster.missing.add(P0);
     assertThatThrownBy(() -> run(0, 2, Map.of(), toSecond(U0), toSecond(P0)))
         .hasMessageStartingWith("t-0 was not found");
@@ -359,7 +359,7 @@ class BalanceExecutionTest {
   }
 
   @Test
-  void itIsSaidHowMuchIsCopied() {
+  void progressShowsTheCopiedBytes() {
     cluster.looks = 20;
     cluster.sizes.put(1, Map.of(P0, 3L << 20, P1, 1L << 20));
     cluster.sizes.put(3, Map.of(P0, 1L << 20));

@@ -33,7 +33,7 @@ class ReplicaPlanTest {
   }
 
   @Test
-  void aBrokerIsLeftByOthersOfItsRack() {
+  void replicasOfALeavingBrokerMoveWithinItsRack() {
     List<Partition> partitions =
         List.of(partition(0, 3, 1), partition(1, 1, 3), partition(2, 2, 1), partition(3, 2, 4));
     assertThat(targets(new ReplicaPlan(BROKERS, partitions).without(3, List.of(3))))
@@ -66,7 +66,7 @@ class ReplicaPlanTest {
   }
 
   @Test
-  void thereMustBeBrokersEnough() {
+  void aPlanFailsWithTooFewBrokers() {
     List<Partition> partitions = List.of(partition(0, 1, 2, 3, 4));
     assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).without(3, List.of(3)))
         .isInstanceOf(AdminException.class)

@@ -16,7 +16,7 @@ class DeadlineTest {
     return new Deadline(() -> uptimeMs, () -> workedMs);
   }
 
-  private void waitInVain(Deadline deadline) {
+  private void waitUntilTimeout(Deadline deadline) {
     int limitMs = deadline.beginWait();
     uptimeMs += limitMs;
     deadline.waitRanOut();
@@ -33,8 +33,8 @@ class DeadlineTest {
   @Test
   void aSilentControllerAndThenASilentBrokerLeaveTimeForTheOutput() {
     Deadline deadline = beginAt(QUICK_START_MS);
-    waitInVain(deadline);
-    waitInVain(deadline);
+    waitUntilTimeout(deadline);
+    waitUntilTimeout(deadline);
     assertThat(uptimeMs).isEqualTo(Deadline.LIMIT_MS + Deadline.SHORTEST_WAIT_MS).isLessThan(2_000);
   }
 

@@ -88,7 +88,7 @@ class ClusterAdviceTest {
   }
 
   @Test
-  void aRefusalOfTheAccessRulesIsNoSilence() {
+  void anAclDenialIsReportedAsSuch() {
     DescribeQuorumResponseData refusal =
         new DescribeQuorumResponseData().setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
     assertThatThrownBy(() -> QuorumView.of(refusal))
@@ -110,7 +110,7 @@ class ClusterAdviceTest {
   }
 
   @Test
-  void whereEnoughControllersRunTimeHelps() {
+  void theAdviceIsToWaitIfAMajorityRuns() {
     for (State state : List.of(State.LEADERLESS, State.STARTING)) {
       assertThat(ClusterAdvice.of(quorum(state, 3))).containsExactly(WAIT);
     }
@@ -376,7 +376,7 @@ class ClusterAdviceTest {
   }
 
   @Test
-  void topicsOfAStandaloneNodeAreNamedOnceItHasCompany() {
+  void singleReplicaTopicsAreNamedOnceThereIsASecondBroker() {
     QuorumView quorum = quorum(State.LED);
     Member first = member(1, Member.State.OK);
     Member second = member(2, Member.State.OK);

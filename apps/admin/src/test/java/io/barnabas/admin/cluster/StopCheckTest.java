@@ -112,7 +112,7 @@ class StopCheckTest {
   }
 
   @Test
-  void oneNodeAfterTheOther() {
+  void aNodeMayNotStopWhileAnotherIsDown() {
     ClusterView view = three(nodes(1, 2), nodes(1, 2), Member.State.FENCED);
     assertThat(StopCheck.obstacles(view, STOPPED, Map.of(), Harm.ANY))
         .containsExactly(

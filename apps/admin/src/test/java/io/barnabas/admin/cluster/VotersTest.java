@@ -9,7 +9,7 @@ class VotersTest {
   private static final long NOW_MS = 1_000_000;
 
   @Test
-  void aVoteStaysIfTheOtherVotersWouldLackAMajority() {
+  void aVoterIsNotRemovedIfTheOthersWouldLackAMajority() {
     Map<Integer, Long> oneSilent = Map.of(1, NOW_MS, 2, NOW_MS - 100, 3, NOW_MS - 60_000);
     assertThat(Voters.missedWithout(2, 1, oneSilent)).containsExactly(3);
     assertThat(Voters.missedWithout(1, 1, oneSilent)).containsExactly(3);

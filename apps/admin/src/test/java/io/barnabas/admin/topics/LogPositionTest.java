@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LogPositionTest {
   @Test
-  void everyWayToSayWhere() {
+  void parsesEveryFormOfPosition() {
     assertThat(LogPosition.parse("beginning")).isEqualTo(new LogPosition.Beginning());
     assertThat(LogPosition.parse("end")).isEqualTo(new LogPosition.End());
     assertThat(LogPosition.parse("17")).isEqualTo(new LogPosition.Offset(17));
@@ -43,7 +43,7 @@ class LogPositionTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "start", "1.5", "--1", "2026-13-01", "99999999999999999999", "PT-1S", "P"})
-  void nothingElse(String text) {
+  void otherTextIsRefused(String text) {
     assertThatThrownBy(() -> LogPosition.parse(text))
         .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("not a position in a log");

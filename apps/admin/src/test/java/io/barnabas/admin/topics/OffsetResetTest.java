@@ -29,13 +29,13 @@ class OffsetResetTest {
     "2026-01-01, 13",
     "PT1H, 13"
   })
-  void aPlaceBecomesAnOffsetThatThereIs(String where, long offset) {
+  void aPositionIsClampedToTheLog(String where, long offset) {
     OffsetReset reset = new OffsetReset.To(LogPosition.parse(where));
     assertThat(reset.offset(ID, known(OptionalLong.empty(), 13))).isEqualTo(offset);
   }
 
   @Test
-  void whereAllRecordsAreOlderItIsTheEnd() {
+  void aTimeAfterAllRecordsResetsToTheEnd() {
     OffsetReset reset = new OffsetReset.To(LogPosition.parse("PT1H"));
     assertThat(reset.offset(ID, known(OptionalLong.of(12), -1))).isEqualTo(20);
   }

@@ -17,7 +17,7 @@ class SizesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "0", "-1", "fast", "20MB", "1.5MiB", "9999999999999999999"})
-  void anythingElseIsWrong(String text) {
+  void malformedRatesAreRefused(String text) {
     assertThatThrownBy(() -> Sizes.parseRate(text))
         .isInstanceOf(InvalidArgumentException.class)
         .hasMessage("The rate '%s' is not like 1000000, 500KiB or 20MiB.".formatted(text));

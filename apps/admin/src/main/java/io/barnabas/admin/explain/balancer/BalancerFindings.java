@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
-/** What the balancer does to the cluster, a node or a topic. */
+/** Builds the findings about the balancer's activity for the cluster, a node or a topic. */
 public final class BalancerFindings {
   private static final int MAX_NAMED = 3;
 
@@ -65,10 +65,8 @@ public final class BalancerFindings {
   }
 
   /**
-   * The findings about a topic or a partition.
-   *
-   * @param view with the moves of only that
-   * @param nodes the nodes with its replicas
+   * Returns the balancer's findings about a topic or a partition. @param view the balancer's state,
+   * with only the moves of that topic or partition @param nodes the nodes that have its replicas
    */
   public static List<Finding> ofPartitions(BalancerView view, Collection<Integer> nodes) {
     List<Finding> findings = new ArrayList<>();

@@ -16,12 +16,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Finds a client that got metadata and never came to the addresses in it. An idle client looks the
- * same, so this is a warning only if the addresses give a reason for doubt, and the client still
- * tries.
+ * Detects a client that fetched metadata but never connected to the advertised addresses. An idle
+ * client behaves the same, so the finding is a warning only if the addresses appear wrong and the
+ * client is still trying.
  */
 final class AddressFinding {
-  /** A client needs less time from its metadata to its first request for records. */
+  /**
+   * How long a client may take from its first request to its first request for records before it is
+   * reported.
+   */
   private static final long PATIENCE_MS = 3_000;
 
   private AddressFinding() {}
@@ -72,7 +75,10 @@ final class AddressFinding {
                     .formatted(client.key().listener())));
   }
 
-  /** The addresses that neither this client nor another one on its host is known to reach. */
+  /**
+   * Returns, by node, the advertised addresses that neither this client nor another one on its host
+   * is known to reach.
+   */
   private static SortedMap<Integer, String> unproven(
       ClientOnNode client, Responses<ClientsReport> ofHost) {
     String listener = client.key().listener();

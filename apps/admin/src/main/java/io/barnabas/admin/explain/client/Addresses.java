@@ -3,11 +3,13 @@ package io.barnabas.admin.explain.client;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** Reads addresses without asking a name server. */
+/** Parses and compares network addresses without DNS lookups. */
 final class Addresses {
   private Addresses() {}
 
-  /** Empty unless the text is an IP address in its usual form. */
+  /**
+   * Parses a literal IPv4 or IPv6 address. Returns empty for any other text, such as a host name.
+   */
   static Optional<InetAddress> parse(String text) {
     if (!text.contains(":") && !text.matches("[0-9]+(\\.[0-9]+){3}")) {
       return Optional.empty();
@@ -29,7 +31,10 @@ final class Addresses {
     return address.substring(0, address.lastIndexOf(':'));
   }
 
-  /** Whether two of {@code host:port} differ for sure. A name may stand for any IP address. */
+  /**
+   * Returns whether two {@code host:port} addresses certainly differ, in their ports or in their
+   * literal IP addresses. A host name could resolve to any address.
+   */
   static boolean differ(String one, String other) {
     Optional<InetAddress> first = parse(host(one));
     Optional<InetAddress> second = parse(host(other));

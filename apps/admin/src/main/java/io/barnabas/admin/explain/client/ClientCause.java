@@ -10,7 +10,7 @@ import io.barnabas.admin.explain.Severity;
 
 /** The causes of a client's problems. */
 public enum ClientCause implements Cause {
-  // It cannot connect.
+  // The client cannot connect.
   CLIENT_NOT_SEEN(WARNING),
   TLS_ON_PLAINTEXT_LISTENER(ERROR),
   PLAINTEXT_ON_TLS_LISTENER(ERROR),
@@ -22,7 +22,7 @@ public enum ClientCause implements Cause {
   CONNECTION_CLOSED(ERROR),
   ADVERTISED_ADDRESS(WARNING),
 
-  // Its requests are refused.
+  // The client's requests are refused.
   NOT_AUTHORIZED(ERROR),
   NOT_ENOUGH_REPLICAS(ERROR),
   RECORD_TOO_LARGE(ERROR),
@@ -37,7 +37,7 @@ public enum ClientCause implements Cause {
   OFFSET_OUT_OF_RANGE(WARNING),
   REQUEST_REFUSED(NOTE),
 
-  // Its requests are slow.
+  // The client's requests are slow.
   THROTTLED(WARNING),
   SLOW_PROCESSING(WARNING),
   SLOW_DISK(WARNING),

@@ -23,15 +23,17 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** Explains the clients with one client id, or those at one address. */
 public final class ClientExplainer {
-  /** Many instances of a program may share a client id. */
+  /**
+   * The maximum number of clients that are described one by one. Many instances of a program may
+   * share a client ID.
+   */
   private static final int MAX_INSTANCES = 5;
 
   private ClientExplainer() {}
 
   /**
-   * Asks all brokers.
-   *
-   * @param name a client id, or an IP address if no client has that id
+   * Explains the problems of a client from the reports of all brokers. @param name a client id, or
+   * an IP address if no client has that id
    */
   public static Explanation explain(Admin admin, Reports reports, String name) {
     return explain(reports::askAll, () -> GroupSurvey.ofClient(admin, reports, name), name);
@@ -71,7 +73,11 @@ public final class ClientExplainer {
     return withUnknowns(explanation, responses, view).build();
   }
 
-  /** The partitions of a few silent nodes move to the others, which then see the client. */
+  /**
+   * Returns whether too many reports are missing to judge a client: half of the nodes or more gave
+   * none, or a running node gave none. A few silent nodes do not matter, because their partitions
+   * and clients move to the others.
+   */
   private static boolean isBlind(Responses<ClientsReport> responses) {
     return responses.missing().size() >= responses.byNode().size()
         || !responses.missing().stream().allMatch(MissingNode::isSilent);

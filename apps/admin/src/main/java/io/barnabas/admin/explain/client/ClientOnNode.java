@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * @param nowMs that node's clock
  */
 record ClientOnNode(int node, long nowMs, ClientReport report) {
-  /** What last happened longer ago is no problem now. */
+  /** Something that last happened longer ago than this no longer counts as a current problem. */
   static final long RECENT_MS = TimeUnit.MINUTES.toMillis(5);
 
   static List<ClientOnNode> allOf(Responses<ClientsReport> responses) {
@@ -37,17 +37,17 @@ record ClientOnNode(int node, long nowMs, ClientReport report) {
     return nowMs - timeMs <= RECENT_MS;
   }
 
-  /** Such as {@code once} or {@code 3 times}. */
+  /** Formats a number of occurrences, such as {@code once} or {@code 3 times}. */
   static String times(long count) {
     return count == 1 ? "once" : Amounts.count(count, "time");
   }
 
-  /** Such as {@code 3 min 20 s ago}. */
+  /** Formats the age of a timestamp by the node's clock, such as {@code 3 min 20 s ago}. */
   String ago(long timeMs) {
     return Amounts.duration(nowMs - timeMs) + " ago";
   }
 
-  /** Such as {@code Node 2, from 10.0.0.5}. */
+  /** Formats the node and the client's host, such as {@code Node 2, from 10.0.0.5}. */
   String place() {
     return "Node %s, from %s".formatted(node, key().host());
   }

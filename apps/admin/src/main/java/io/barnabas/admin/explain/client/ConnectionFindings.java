@@ -37,9 +37,8 @@ final class ConnectionFindings {
   }
 
   /**
-   * One finding for each cause and listener.
-   *
-   * @param isAddress whether the subject is a host, which all these failures belong to
+   * Returns one finding about failed connections for each cause and listener. @param isAddress
+   * whether the subject is a host, which all these failures belong to
    */
   static List<Finding> of(
       Responses<ClientsReport> responses, List<ClientOnNode> seen, boolean isAddress) {
@@ -67,7 +66,11 @@ final class ConnectionFindings {
         .toList();
   }
 
-  /** A failure without a client id may be that of a client that is not connected. */
+  /**
+   * Returns whether a recent failed connection without a client ID could belong to the explained
+   * client. That is so if the client was never seen, or was seen at that host and has been
+   * disconnected since before the failure.
+   */
   private static boolean mayBeOf(OnNode each, List<ClientOnNode> seen) {
     FailedConnection failure = each.failure();
     List<ClientOnNode> atHost =
@@ -99,7 +102,10 @@ final class ConnectionFindings {
                         + " with the client's."));
   }
 
-  /** Whether the failure is old, or the same client got through afterwards. */
+  /**
+   * Returns whether a connection failure is resolved: it is old, or the same client has connected
+   * successfully since.
+   */
   private static boolean isOver(OnNode each, List<ClientOnNode> seen) {
     FailedConnection failure = each.failure();
     return each.ageMs() > ClientOnNode.RECENT_MS

@@ -56,9 +56,13 @@ final class DenialTexts {
     };
   }
 
-  /** Producers and consumers fail at Describe first, which Write and Read include. */
+  /**
+   * Returns the steps that create an ACL for a denied operation. For a denied Describe they suggest
+   * Write or Read, which imply it, because producers and consumers fail at Describe first.
+   */
   private static List<Step> toAllow(ClientKey client, String operation, Resource resource) {
-    // The client chose the name, and must not get an ACL for all resources suggested by it.
+    // The client chooses the name, and must not be able to make us suggest an ACL for all
+    // resources.
     if (resource.name().equals(ResourcePattern.WILDCARD_RESOURCE)) {
       return List.of(Step.of("Give the client another name to use: in an ACL, * means all."));
     }
@@ -117,7 +121,7 @@ final class DenialTexts {
         : "the %s %s".formatted(word(resource.type()), resource.name());
   }
 
-  /** As the commands write it, such as describe-configs. */
+  /** Converts an enum constant's name to its command-line spelling, such as describe-configs. */
   private static String word(String constant) {
     return constant.toLowerCase(Locale.ROOT).replace('_', '-');
   }

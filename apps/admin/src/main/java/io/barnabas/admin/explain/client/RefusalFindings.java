@@ -16,18 +16,30 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides which of a client's refusals are a problem now. {@link RefusalTexts} words them. */
+/**
+ * Decides which of a client's refused requests are a current problem. {@link RefusalTexts} supplies
+ * the wording.
+ */
 final class RefusalFindings {
   private static final int MAX_FINDINGS = 10;
   private static final int MAX_DETAILS = 5;
 
-  /** A client repeats a refused request sooner. */
+  /**
+   * A client retries a refused request within this time, so only requests after it show that the
+   * refusals have ended.
+   */
   private static final long RETRY_MS = 5_000;
 
-  /** librdkafka waits up to ten seconds between two attempts. */
+  /**
+   * How long a client must go on without another refusal before the refusal counts as resolved.
+   * librdkafka waits up to ten seconds between two attempts.
+   */
   private static final long MAX_BACKOFF_MS = 15_000;
 
-  /** An election or the creation of a topic takes less time. */
+  /**
+   * Refusals that last less than this count as transient, like those during an election or the
+   * creation of a topic.
+   */
   private static final long TRANSIENT_MS = 5_000;
 
   private RefusalFindings() {}
@@ -61,7 +73,10 @@ final class RefusalFindings {
     }
   }
 
-  /** One finding for each error and resource, the problems first. */
+  /**
+   * Returns one finding about refused requests for each error, resource and principal, the most
+   * severe first.
+   */
   static List<Finding> of(List<ClientOnNode> seen) {
     return seen.stream()
         .flatMap(client -> client.report().refusals().stream().map(each -> OnNode.of(client, each)))
@@ -82,7 +97,10 @@ final class RefusalFindings {
         .toList();
   }
 
-  /** Healthy clients get some errors for a moment, refresh their metadata and go on. */
+  /**
+   * Returns whether a refusal is a brief, retriable error that healthy clients also get, and
+   * overcome by refreshing their metadata.
+   */
   private static boolean isRoutine(OnNode each) {
     Finding finding = each.describe();
     return each.error().exception() instanceof RetriableException
@@ -115,8 +133,8 @@ final class RefusalFindings {
   }
 
   /**
-   * Whether the client went on, with the same topic if there is one, on any node, and was not
-   * refused again.
+   * Returns whether a refusal is resolved: the client has since made requests on any node, for the
+   * same topic if there is one, without being refused again.
    */
   private static boolean isOver(OnNode each, List<ClientOnNode> seen) {
     Optional<String> topic = each.refusal().topic();

@@ -16,15 +16,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Explains where the time of a client's requests goes. */
+/** Builds the findings about the latency and the throttling of a client's requests. */
 final class SpeedFindings {
   /** Requests that take longer on average are slow. */
   private static final double SLOW_MS = 100;
 
-  /** The first requests of a partition are slow once. Fewer count only if they took long. */
+  /**
+   * The number of requests from which their average latency counts in full. Fewer requests must be
+   * proportionally slower, because the first requests to a partition are always slow.
+   */
   private static final int ENOUGH_REQUESTS = 10;
 
-  /** A client that went on for so long after its last pause is within its quota again. */
+  /**
+   * A client that has sent requests for this long after its last throttling counts as within its
+   * quota again.
+   */
   private static final long UNTHROTTLED_MS = 15_000;
 
   private static final int MAX_FACTS = 6;
@@ -70,12 +76,18 @@ final class SpeedFindings {
     return all;
   }
 
-  /** The parts of the time, also if nothing is slow. */
+  /**
+   * Returns sentences that break the client's request latencies down into their phases, even if
+   * nothing is slow.
+   */
   static List<String> facts(List<ClientOnNode> seen) {
     return slowestFirst(seen).stream().limit(MAX_FACTS).map(Timed::parts).toList();
   }
 
-  /** The worst case of each cause. */
+  /**
+   * Returns the findings about a client's throttled or slow requests, only the worst for each
+   * cause.
+   */
   static List<Finding> of(List<ClientOnNode> seen) {
     Stream<Finding> throttled =
         seen.stream()

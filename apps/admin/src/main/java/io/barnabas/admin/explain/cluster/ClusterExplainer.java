@@ -113,7 +113,10 @@ public final class ClusterExplainer {
             () -> new AdminException("The cluster has no broker or voter %s.".formatted(id)));
   }
 
-  /** A starting node knows only its quorum. */
+  /**
+   * Returns the explanation for when the queried node is still starting, and can report only the
+   * state of its quorum.
+   */
   private static Explanation starting(String subject, ClusterHealth health) {
     return Explanation.of(subject, Times.nowMs())
         .findings(List.of(ClusterAdvice.onStart(health.quorumView())))
@@ -137,7 +140,7 @@ public final class ClusterExplainer {
     out.findings(view.losses().findings());
     UnsupportedRecords.finding(view.unsupportedSchemaRecords()).ifPresent(out::finding);
     out.findings(ofRunningNodes(view));
-    // The failing tasks have the steps of mirrors too.
+    // Failing steps of mirrors are already reported as failing background tasks.
     MirrorFindings.read(admin, reports, nodes.byNode().keySet(), Optional.empty()).stream()
         .filter(finding -> !finding.is(MirrorCause.MIRROR_STEP_FAILS))
         .forEach(out::finding);
@@ -188,7 +191,10 @@ public final class ClusterExplainer {
                 it.getValue().cluster().activeController().equals(OptionalInt.of(it.getKey())));
   }
 
-  /** The problems that leave every partition served. */
+  /**
+   * Returns the findings that do not make a partition unavailable: failing tasks, flapping nodes,
+   * stray folders and exhausted heap shares.
+   */
   private List<Finding> ofRunningNodes(ClusterView view) {
     List<Finding> findings = new ArrayList<>(TaskFindings.of(view.tasks(), nowMs));
     ClusterHistory recent = ClusterHistory.read(reports, StabilityFindings.query(nowMs));
@@ -203,7 +209,10 @@ public final class ClusterExplainer {
     return findings;
   }
 
-  /** A node that gives no report may have any problem. */
+  /**
+   * Records the nodes that gave no report, or gave it too late, as missing information, since they
+   * may have any problem.
+   */
   private void addGaps(ClusterView view, IntPredicate concerns) {
     List<MissingNode> missing =
         nodes.missing().stream().filter(it -> concerns.test(it.node())).toList();
@@ -324,7 +333,10 @@ public final class ClusterExplainer {
     return new HealthFindings(view, brokers, nodes.byNode(), replicas).all();
   }
 
-  /** The events of partitions would crowd out those of nodes. */
+  /**
+   * Adds the latest events about nodes, and builds the explanation. Events of partitions are left
+   * out, because they would crowd out the others.
+   */
   private Explanation withEvents(EventsQuery query) {
     ClusterHistory history =
         ClusterHistory.read(reports, query.ofKinds(EventSubject.NODES.kinds()));

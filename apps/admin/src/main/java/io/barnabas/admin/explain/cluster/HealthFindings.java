@@ -26,11 +26,9 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * The problems of {@code cluster status} with their causes. A problem of a node takes in the
- * findings about the partitions that suffer from it.
- *
- * @param nodes the reports of the brokers that gave one
- * @param replicas the findings about partitions
+ * Adds causes to the problems that {@code cluster status} reports. Findings about partitions are
+ * merged into the finding about the node that causes them. @param nodes the reports of the brokers
+ * that gave one @param replicas the findings about partitions
  */
 record HealthFindings(
     ClusterView view,
@@ -38,7 +36,10 @@ record HealthFindings(
     Map<Integer, NodeReport> nodes,
     List<Finding> replicas) {
 
-  /** Causes first. */
+  /**
+   * Returns all findings about the cluster's health, with those about nodes and disks before those
+   * about partitions.
+   */
   List<Finding> all() {
     List<Finding> causes = new ArrayList<>(ClusterAdvice.on(view, this::disk));
     causes.replaceAll(
@@ -122,7 +123,10 @@ record HealthFindings(
                 .findFirst());
   }
 
-  /** From the nodes' reports, because the view has no disks of a fenced node. */
+  /**
+   * Returns a finding for each hung disk. It reads the nodes' own reports, because the cluster view
+   * has no disks of a fenced node.
+   */
   private List<Finding> hungDisks() {
     List<Finding> hung = new ArrayList<>();
     nodes.forEach((node, report) ->
@@ -134,7 +138,10 @@ record HealthFindings(
     return hung;
   }
 
-  /** The counts of {@code cluster status}, if no other finding is as bad. */
+  /**
+   * Returns a finding with the number of offline or under-replicated partitions, unless another
+   * finding of that severity already explains them.
+   */
   private Optional<Finding> unexplained(List<Finding> found) {
     List<Severity> severities =
         found.stream()

@@ -8,17 +8,22 @@ import io.barnabas.reports.node.HeapUse;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** The shares of a node's heap whose limits have just refused or held up work. */
+/**
+ * Builds findings about the shares of a node's heap whose limits have recently refused or delayed
+ * work.
+ */
 final class HeapFindings {
-  /** A refused client tries again much sooner. */
+  /**
+   * A heap share is reported for this long after its last refusal. A refused client retries much
+   * sooner.
+   */
   private static final long RECENT_MS = 60_000;
 
   private HeapFindings() {}
 
   /**
-   * One finding for each such share.
-   *
-   * @param nowMs by the node's clock
+   * Returns a finding for each heap share that has refused work in the last minute. @param nowMs
+   * the time by the node's clock
    */
   static List<Finding> of(int node, List<HeapUse> shares, long nowMs) {
     return shares.stream()

@@ -20,14 +20,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Nodes that fail again and again. Between two failures, such a cluster looks well.
- *
- * @param events the response to {@link #query}, oldest first
+ * Detects nodes and quorum leaders that fail repeatedly, although the cluster appears healthy
+ * between two failures. @param events the response to {@link #query}, oldest first
  */
 record StabilityFindings(List<Member> members, List<Event> events) {
   private static final int MAX_REASONS = 3;
 
-  /** Of a few partitions, one node may lead all by chance. */
+  /**
+   * The minimum number of partitions for reporting that one node leads them all. With fewer, that
+   * can happen by chance.
+   */
   private static final int MIN_LEADERSHIPS = 10;
 
   private static final ShellCommand EVENTS = ShellCommand.of("events --only nodes --since 10m");
@@ -65,7 +67,10 @@ record StabilityFindings(List<Member> members, List<Event> events) {
                 EVENTS));
   }
 
-  /** A rolling restart of controllers that are no brokers takes up to one election for each. */
+  /**
+   * Returns a finding if the quorum has recently had more elections than a rolling restart
+   * explains, which takes up to one for each voter.
+   */
   private Optional<Finding> elections() {
     List<Event> elections =
         events.stream()

@@ -8,7 +8,7 @@ import io.barnabas.reports.node.TasksReport.Task;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** The background tasks that fail. */
+/** Builds the findings about failing background tasks. */
 final class TaskFindings {
   private static final int MAX_FURTHER_SUBJECTS = 4;
 

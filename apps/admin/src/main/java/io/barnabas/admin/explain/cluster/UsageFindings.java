@@ -16,21 +16,27 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** What fills the disks of a node, and what loads it. */
+/** Builds the findings about a node's disk usage and traffic. */
 final class UsageFindings {
   static final int MAX_NAMED = 3;
 
-  /** A burst says little about the coming hours. */
+  /**
+   * The minimum time over which a disk's growth must be measured before it causes a warning. A
+   * short burst predicts little.
+   */
   private static final long MIN_WINDOW_MS = Duration.ofMinutes(5).toMillis();
 
   private static final long SOON_MS = Duration.ofHours(6).toMillis();
 
-  /** A forecast that is further away says nothing. */
+  /** A forecast that a disk becomes full is not shown if that is further away than this. */
   private static final long HORIZON_MS = Duration.ofDays(30).toMillis();
 
   private UsageFindings() {}
 
-  /** A warning if the disk will soon be full, else a note. */
+  /**
+   * Returns a finding on a disk's usage: a warning if the disk will soon be full, and otherwise a
+   * note.
+   */
   static Finding disk(int node, DiskReport disk) {
     String what =
         "%s on node %s has %s in %s%s."
@@ -90,7 +96,10 @@ final class UsageFindings {
         && disk.untilFullMs().orElse(Long.MAX_VALUE) < SOON_MS;
   }
 
-  /** Adds what fills a full disk. */
+  /**
+   * Adds to a finding about a full disk what takes the space: the largest topics, or files other
+   * than replicas.
+   */
   static Finding withUsage(Finding finding, DiskReport disk) {
     long others = disk.totalBytes().orElse(0) - disk.usableBytes().orElse(0) - disk.bytes();
     Finding detailed = finding.details(topics(disk));
@@ -122,7 +131,7 @@ final class UsageFindings {
         .findFirst();
   }
 
-  /** The largest topics, and the fastest growing one. */
+  /** Returns a line for each of the largest topics on a disk, and for the fastest growing topic. */
   private static List<String> topics(DiskReport disk) {
     return Stream.concat(
             disk.largest().stream().limit(MAX_NAMED), disk.fastestGrowing().stream().limit(1))
@@ -140,9 +149,8 @@ final class UsageFindings {
   }
 
   /**
-   * The busiest topics and clients; empty if clients move no records.
-   *
-   * @param clients the busiest first
+   * Returns a note on a node's traffic with its busiest topics and clients, or empty if there is no
+   * traffic. @param clients the busiest first
    */
   static Optional<Finding> load(int node, NodeReport report, List<ClientReport> clients) {
     if (report.rates().bytesInPerSecond() + report.rates().bytesOutPerSecond() < 1) {

@@ -16,14 +16,20 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.GroupType;
 
-/** Whether it is a problem that a group has records to read and no members. */
+/** Decides whether it is a problem that a group has records to read and no members. */
 final class AbsenceFindings {
-  /** Deleting a group loses its offsets, so it is not suggested for a group that was just used. */
+  /**
+   * How long a group must be unused before its deletion is suggested, because deleting it loses its
+   * offsets.
+   */
   private static final long RETIRED_MS = Duration.ofDays(1).toMillis();
 
   private AbsenceFindings() {}
 
-  /** A note while the members may well come back in time, and otherwise a warning. */
+  /**
+   * Returns the finding about a group that has unread records and no members. It is a note while
+   * the members are likely to return in time, and otherwise a warning.
+   */
   static Optional<Finding> noMembers(GroupEvidence evidence) {
     GroupView group = evidence.group();
     if (!group.members().isEmpty() || hasOutsiders(evidence)) {
@@ -105,7 +111,10 @@ final class AbsenceFindings {
         lastCommitMs(evidence), evidence.events().reversed().stream().findFirst());
   }
 
-  /** Consumers that assign their own partitions commit without being members. */
+  /**
+   * Returns whether the group's offsets are being committed on schedule by non-members, such as
+   * consumers that assign their own partitions.
+   */
   private static boolean hasOutsiders(GroupEvidence evidence) {
     boolean isRecent = evidence.nowMs() - lastCommitMs(evidence) < GroupThresholds.RARE_COMMIT_MS;
     return isLastCommitByOutsider(evidence)

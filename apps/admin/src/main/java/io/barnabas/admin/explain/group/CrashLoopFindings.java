@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the offsets that one member after the other fails to pass. {@link PartitionProgress} cannot
- * see that, because it gives each new owner time for its first commit.
+ * Detects a crash loop: successive members of a group fail to get past the same offset. {@link
+ * PartitionProgress} misses that, because it gives each new owner time for its first commit.
  */
 final class CrashLoopFindings {
   private CrashLoopFindings() {}
@@ -85,7 +85,10 @@ final class CrashLoopFindings {
         .toList();
   }
 
-  /** Without a subscription, commits for other topics show that the group has moved on to those. */
+  /**
+   * Returns whether the group still consumes the partition's topic. If no subscription is known, it
+   * is assumed to, unless it has committed to other topics since the restarts began.
+   */
   private static boolean isRead(
       GroupEvidence evidence, GroupView.Partition partition, Restarts restarts) {
     String topic = partition.id().topic();
@@ -100,7 +103,10 @@ final class CrashLoopFindings {
                 .allMatch(it -> it.lastCommitMs().orElse(0) < restarts.firstMs()));
   }
 
-  /** The cases in which members come and go, and nothing shows whether they make progress. */
+  /**
+   * Returns an entry of missing information if members keep joining and leaving, and nothing shows
+   * yet whether they make progress.
+   */
   static Optional<Unknown> unclear(GroupEvidence evidence) {
     return restarts(evidence)
         .filter(it -> evidence.nowMs() - it.lastMs() < GroupThresholds.RARE_COMMIT_MS)

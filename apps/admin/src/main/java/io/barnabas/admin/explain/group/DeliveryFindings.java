@@ -24,12 +24,18 @@ import org.apache.kafka.common.GroupState;
 
 /** Why the consumers of a group get no records. */
 final class DeliveryFindings {
-  /** A client that has not repeated a refused request for so long has stopped. */
+  /**
+   * A refusal is reported for this long. A client that has not repeated the request by then has
+   * stopped.
+   */
   private static final long RECENT_MS = 120_000;
 
   private DeliveryFindings() {}
 
-  /** What keeps records from the group. Each of these explains any lag. */
+  /**
+   * Returns the findings about what keeps records from the group: ACL denials, partitions without a
+   * leader, and open transactions. Each of them explains any lag.
+   */
   static List<Finding> obstacles(GroupEvidence evidence) {
     GroupView group = evidence.group();
     List<Finding> findings = new ArrayList<>();
@@ -60,7 +66,10 @@ final class DeliveryFindings {
     return denials(clients, it -> deniedGroup(it).equals(Optional.of(group)), nowMs);
   }
 
-  /** The groups that have such refusals. */
+  /**
+   * Returns the IDs of the groups for which the ACLs have recently denied a client a join or a
+   * commit.
+   */
   static Stream<String> deniedGroups(List<ClientView> clients, long nowMs) {
     return clients.stream()
         .flatMap(client -> client.refusals().stream())
@@ -122,7 +131,10 @@ final class DeliveryFindings {
                         "explain partition", first.id().topic(), first.id().partition())));
   }
 
-  /** A consumer that has passed the last stable offset reads uncommitted records too. */
+  /**
+   * Returns whether the group may be waiting at the partition's last stable offset. A consumer that
+   * has already passed that offset uses read_uncommitted, and is not held up.
+   */
   private static boolean mayWaitAt(GroupEvidence evidence, HeldUpPartition held) {
     long stable = held.producer().currentTransactionStartOffset().orElse(Long.MAX_VALUE);
     return evidence
@@ -132,7 +144,10 @@ final class DeliveryFindings {
         .isPresent();
   }
 
-  /** Some producers keep each transaction open for many seconds. */
+  /**
+   * Returns the severity of an open transaction by its age. A young one is only a note, since some
+   * producers keep each transaction open for many seconds.
+   */
   private static Severity ofTransaction(long openForMs) {
     return openForMs < GroupThresholds.TRANSACTION_MS ? Severity.NOTE : Severity.WARNING;
   }
@@ -188,7 +203,10 @@ final class DeliveryFindings {
             .step("Find the transaction.", ShellCommand.of("transactions list")));
   }
 
-  /** Why members get nothing although nothing is in their way. */
+  /**
+   * Returns the findings on why members get no records although nothing blocks them: missing
+   * topics, members without partitions, or no new records.
+   */
   static List<Finding> nothingToRead(GroupEvidence evidence) {
     GroupView group = evidence.group();
     List<Finding> findings = new ArrayList<>();

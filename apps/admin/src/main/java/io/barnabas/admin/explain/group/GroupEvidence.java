@@ -69,7 +69,7 @@ final class GroupEvidence {
         && client.key().host().equals(member.host());
   }
 
-  /** A member's client id as far as the nodes keep it. */
+  /** Returns a member's client ID, shortened to the length that nodes keep in their reports. */
   static String clientId(GroupView.Member member) {
     return ClientsQuery.keptPartOf(member.client());
   }
@@ -91,18 +91,27 @@ final class GroupEvidence {
     return group.report().map(GroupReport::events).orElse(List.of());
   }
 
-  /** When partitions last got new owners; 0 if that is not known. */
+  /**
+   * Returns the time at which the group's membership, and so its assignment, last changed; 0 if
+   * unknown.
+   */
   long changedMs() {
     return changedMs;
   }
 
-  /** Since when the coordinator samples the lag; now if it has reported no sample. */
+  /**
+   * Returns the time since which the coordinator has sampled the group's lag, or the current time
+   * if it has reported no sample.
+   */
   long sampledSinceMs() {
     long firstMs = group.samples().isEmpty() ? nowMs : group.samples().getFirst().timeMs();
     return group.report().map(it -> it.sampledSinceMs().orElse(firstMs)).orElse(firstMs);
   }
 
-  /** Whether the coordinator would have noticed that the group is too slow. */
+  /**
+   * Returns whether the coordinator has sampled the lag long enough to detect that the group is too
+   * slow.
+   */
   boolean hasTrend() {
     return !group.samples().isEmpty()
         && nowMs - sampledSinceMs() >= GroupThresholds.TREND_MS
@@ -111,7 +120,10 @@ final class GroupEvidence {
             .allMatch(each -> each.course().isPresent());
   }
 
-  /** Whether the lag has only fallen over the last samples. Between rare commits it would rise. */
+  /**
+   * Returns whether the lag has fallen steadily over the last samples. The lag of a group that
+   * merely commits rarely would rise between its commits.
+   */
   boolean isCatchingUp() {
     List<GroupView.Sample> samples = group.samples();
     List<Long> lags = new ArrayList<>();
@@ -125,8 +137,8 @@ final class GroupEvidence {
   }
 
   /**
-   * The partitions with records to read, the most first. Those that no member owns count only for a
-   * group without members, and only if they have a committed offset.
+   * Returns the partitions with unread records, the highest lag first. For a group with members
+   * only assigned partitions count, and otherwise only those with a committed offset.
    */
   List<PartitionProgress> unread() {
     return group.partitions().stream()
@@ -137,7 +149,10 @@ final class GroupEvidence {
         .toList();
   }
 
-  /** Whether the nodes have long known the member's client, and seen no fetch in that time. */
+  /**
+   * Returns whether the nodes have seen the member's client for a long time, and it has sent no
+   * fetch in that time.
+   */
   boolean hasStoppedFetching(GroupView.Member member) {
     List<ClientView> own = clients.stream().filter(it -> is(member, it)).toList();
     return hasAllFetches

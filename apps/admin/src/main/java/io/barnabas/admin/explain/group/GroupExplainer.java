@@ -32,7 +32,10 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Asks the cluster about a group and its clients, and explains the group. */
 public final class GroupExplainer {
-  /** Keeps the query for the members' clients within its limit. */
+  /**
+   * The maximum number of client IDs in one query for clients, which keeps the query within its
+   * size limit.
+   */
   static final int MAX_CLIENT_IDS = 200;
 
   private static final int MAX_REBALANCING_GROUPS = 5;
@@ -100,7 +103,10 @@ public final class GroupExplainer {
     return explanation.build();
   }
 
-  /** Empty if a coordinator responds, or no node can say that there is none. */
+  /**
+   * Returns an explanation that the group has no coordinator. Returns empty if a coordinator
+   * responds after all, or if silent or older nodes leave that open.
+   */
   private static Optional<Explanation> withoutCoordinator(Reports reports, String name) {
     Responses<GroupReport> responses = reports.askAll(new GroupQuery(name));
     if (responses.first().isPresent()
@@ -120,7 +126,10 @@ public final class GroupExplainer {
     return Optional.of(Explanation.of("Group " + name, Times.nowMs()).finding(finding).build());
   }
 
-  /** Lag has a finding of its own only if nothing else explains it. */
+  /**
+   * Collects the findings about a group's current state. Lag gets a finding of its own only if no
+   * other problem explains it.
+   */
   private static List<Finding> findings(GroupEvidence evidence) {
     List<Finding> findings = new ArrayList<>(DeliveryFindings.obstacles(evidence));
     CrashLoopFindings.stuck(evidence)
@@ -236,7 +245,10 @@ public final class GroupExplainer {
     }
   }
 
-  /** The groups that keep rebalancing, of a topic or of the whole cluster: the few worst. */
+  /**
+   * Returns findings about the few groups that rebalance most often, among those of a topic or of
+   * the whole cluster.
+   */
   public static List<Finding> rebalancing(Reports reports, Optional<String> topic) {
     record Suspect(int node, GroupsReport.Summary summary) {}
     return reports.askAll(new GroupsQuery(Optional.empty(), topic, 2)).byNode().entrySet().stream()

@@ -37,13 +37,14 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
- * Looks at all groups at a bounded cost. The nodes pick suspects, and {@link GroupExplainer} judges
- * the worst of them, so a survey says what {@code explain group} says.
+ * Checks all groups for problems at a bounded cost. The nodes report suspects, which are groups
+ * with signs of a problem, and {@link GroupExplainer} examines the worst of them, so the result
+ * agrees with {@code explain group}.
  */
 public final class GroupSurvey implements GroupJudge {
   private static final int MAX_EXAMINED = 20;
 
-  /** No further examination begins after this time. */
+  /** The time budget for examining groups. No further examination begins once it is used up. */
   private static final long LIMIT_MS = 3_000;
 
   private final Reports reports;
@@ -53,26 +54,29 @@ public final class GroupSurvey implements GroupJudge {
   private final Map<String, Explanation> examined = new LinkedHashMap<>();
   private final List<Unknown> gaps = new ArrayList<>();
 
-  /** Whether a leader may know of a queue's problem, and has not reported it. */
+  /**
+   * Whether the leaders' reports about share groups are incomplete, so that a problem of a share
+   * group may have been missed.
+   */
   private boolean lacksQueues;
 
-  /** Why suspects were left out. It completes a sentence. */
+  /** The reason why some suspect groups were not examined, as a clause that follows "because". */
   private String limit =
       "one run examines at most %s groups, for %s"
           .formatted(MAX_EXAMINED, Amounts.duration(LIMIT_MS));
 
-  /** The suspects whose examination failed. Each has a gap of its own. */
+  /** The groups whose examination failed. Each already has an entry of missing information. */
   private final Set<String> failed = new HashSet<>();
 
   /**
-   * What is wrong with groups.
-   *
-   * @param gaps each could hide a problem
+   * The problems that a survey found in groups. @param gaps the missing information, which could
+   * hide further problems
    */
   public record Result(List<Finding> findings, List<Unknown> gaps) {
     /**
-     * A missing ACL and an older release are intended and may last, so they leave the verdict. The
-     * other gaps concern only clients: the caller reports the nodes that do not respond.
+     * Adds the findings and gaps to an explanation. A gap from a missing ACL or an older release
+     * may be permanent, and does not change the verdict. Other gaps affect only the verdict on
+     * clients, because the caller reports silent nodes itself.
      */
     public void addTo(Explanation.Builder explanation) {
       explanation.findings(findings);
@@ -115,7 +119,10 @@ public final class GroupSurvey implements GroupJudge {
     return new Result(SurveyFindings.of(survey.examined), survey.allGaps());
   }
 
-  /** Judges the groups of a list. */
+  /**
+   * Returns a source of health verdicts for the groups in a list, which runs a survey of those
+   * groups.
+   */
   public static GroupJudge.Source ofList(Admin admin, Reports reports) {
     return (query, groups) -> {
       GroupSurvey survey =
@@ -127,7 +134,10 @@ public final class GroupSurvey implements GroupJudge {
     };
   }
 
-  /** Only leaders know of queues, and only the nodes that refuse a client know of that. */
+  /**
+   * Marks as suspects the groups whose problems their coordinators cannot see: share groups that
+   * partition leaders report, and groups whose clients the ACLs have refused.
+   */
   private void addLeadersSuspects(Predicate<String> isWanted) {
     long nowMs = responses.first().map(SuspectsReport::timeMs).orElseGet(Times::nowMs);
     Responses<QueuesReport> queues = reports.askAll(new QueuesQuery(Optional.empty(), true));
@@ -157,7 +167,10 @@ public final class GroupSurvey implements GroupJudge {
     DeliveryFindings.deniedGroups(refused.clients(), nowMs).filter(isWanted).forEach(suspects::add);
   }
 
-  /** The leaders' suspects keep the first half of the examinations. */
+  /**
+   * Adds the suspect groups that the coordinators report. Suspects already reported by partition
+   * leaders keep up to half of the examinations, ahead of these.
+   */
   private void addCoordinatorsSuspects(Predicate<Suspect> isWanted) {
     List<String> ofLeaders = List.copyOf(suspects);
     suspects.clear();

@@ -18,14 +18,20 @@ import java.util.Optional;
 final class LagFindings {
   private static final long RECENT_THROTTLE_MS = 30_000;
 
-  /** A partition is hot if it gets this share of the records, and twice its even share. */
+  /**
+   * The minimum share of a topic's records that makes a partition hot. It must also get twice its
+   * even share.
+   */
   private static final double HOT_SHARE = 0.4;
 
   private static final int MAX_DETAILS = 3;
 
   private LagFindings() {}
 
-  /** Why the lag grows, although the group reads on. */
+  /**
+   * Returns a finding if the group's lag grows although it keeps consuming, with throttling, a hot
+   * partition or slow consumers as the cause.
+   */
   static Optional<Finding> growing(GroupEvidence evidence) {
     List<PartitionProgress> unread =
         evidence.unread().stream().filter(it -> it.partition().committed().isPresent()).toList();
@@ -34,7 +40,7 @@ final class LagFindings {
         .group()
         .trend()
         .filter(trend -> trend.direction() == LagTrend.Direction.GROWING)
-        // A job works off what came before its start, while the longer trend still grows.
+        // A job may be clearing its backlog while the longer trend still shows growth.
         .filter(_ -> !evidence.isCatchingUp())
         .filter(_ -> unread.stream().anyMatch(PartitionProgress::trails))
         .map(trend ->
@@ -46,7 +52,10 @@ final class LagFindings {
                     behind.stream().limit(MAX_DETAILS).map(it -> detail(evidence, it)).toList()));
   }
 
-  /** The last sample with the lowest lag of the hour. */
+  /**
+   * Returns the time since which the lag has grown: that of the latest sample with the lowest lag
+   * of the last hour.
+   */
   private static long growingSinceMs(GroupEvidence evidence, LagTrend trend) {
     return evidence.group().samples().reversed().stream()
         .min(Comparator.comparingLong(GroupView.Sample::lag))

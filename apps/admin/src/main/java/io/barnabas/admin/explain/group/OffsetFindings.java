@@ -23,7 +23,10 @@ final class OffsetFindings {
 
   private OffsetFindings() {}
 
-  /** The last change of each cause, newest first. */
+  /**
+   * Returns a finding for the latest change of the group's offsets of each kind, such as a reset or
+   * an expiry, newest first.
+   */
   static List<Finding> history(String group, List<GroupEvent> events) {
     Map<GroupCause, GroupEvent> last = new EnumMap<>(GroupCause.class);
     events.forEach(event -> last.put(event.cause(), event));
@@ -73,7 +76,10 @@ final class OffsetFindings {
         : "The offsets moved forward, so the group skips those records.";
   }
 
-  /** Committed offsets that are outside their logs now, or else fetches that were. */
+  /**
+   * Returns a finding if committed offsets are outside their logs, or else if a member's fetch was
+   * refused as out of range.
+   */
   static Optional<Finding> outOfRange(GroupEvidence evidence) {
     List<String> overtaken = new ArrayList<>();
     List<String> ahead = new ArrayList<>();

@@ -40,7 +40,10 @@ record OwnerFetch(PartitionFetch last, long clientFetchMs, boolean provesPoll) {
     return all;
   }
 
-  /** 0 if no node has seen a fetch. That of a share consumer counts only if it got records. */
+  /**
+   * Returns the time of the client's last fetch on any node, or 0 if none was seen. A share
+   * consumer's fetch counts only if it returned records.
+   */
   static long lastFetchMs(ClientView client) {
     LongStream requests =
         client.times().stream()
@@ -55,15 +58,17 @@ record OwnerFetch(PartitionFetch last, long clientFetchMs, boolean provesPoll) {
     return nowMs - last.lastMs() < RECENT_MS;
   }
 
-  /** Whether the client has long been silent, or got records here and never came back. */
+  /**
+   * Returns whether the client has stopped fetching the partition. If its last fetch reached the
+   * end of the log, a recent fetch of any partition counts as activity.
+   */
   boolean hasStopped(long nowMs) {
     return nowMs - (last.wasAtEnd() ? clientFetchMs : last.lastMs()) >= GroupThresholds.STUCK_MS;
   }
 
   /**
-   * Whether the client goes on fetching, and has all but the newest records.
-   *
-   * @param mark where the newest records begin
+   * Returns whether the client is still fetching, and has fetched all but the newest records.
+   * @param mark the offset at which the newest records begin
    */
   boolean keepsUp(long mark, long nowMs) {
     return !hasStopped(nowMs) && (last.offset() >= mark || (last.wasAtEnd() && isRecent(nowMs)));

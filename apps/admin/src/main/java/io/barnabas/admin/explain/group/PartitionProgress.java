@@ -7,9 +7,9 @@ import io.barnabas.reports.groups.GroupThresholds;
 import java.util.Optional;
 
 /**
- * Whether a group gets on in a partition with unread records. Commits alone cannot show that,
- * because a healthy consumer may commit rarely or never. Fetches alone cannot either, because some
- * clients fetch for an application that hangs.
+ * Judges whether a group makes progress in a partition with unread records. Commits alone cannot
+ * show that, because a healthy consumer may commit rarely or never. Fetches alone cannot either,
+ * because some clients keep fetching for an application that hangs.
  */
 final class PartitionProgress {
   enum State {
@@ -18,7 +18,7 @@ final class PartitionProgress {
     STUCK
   }
 
-  /** What the owner's fetches show. */
+  /** What the fetches of the partition's assigned member show about its progress. */
   enum Reading {
     UNKNOWN,
     STOPPED,
@@ -32,7 +32,10 @@ final class PartitionProgress {
   private final long nowMs;
   private final Optional<OwnerFetch> fetch;
 
-  /** Empty if the offset has moved since the last sample. */
+  /**
+   * The coordinator's sample of the unread records at the committed offset; empty if that offset
+   * has moved since the last sample.
+   */
   private final Optional<Backlog> backlog;
 
   PartitionProgress(GroupEvidence evidence, GroupView.Partition partition) {
@@ -48,26 +51,36 @@ final class PartitionProgress {
     return partition;
   }
 
-  /** The first offset that is not committed. */
+  /**
+   * Returns the group's committed offset in the partition, or the log start offset if there is
+   * none.
+   */
   long position() {
     return partition.committed().orElse(partition.start().orElse(0));
   }
 
-  /** The records from the position on. */
+  /**
+   * Returns the number of records after the committed offset, or all records of the partition if
+   * there is no commit.
+   */
   long unread() {
     return partition.committed().isPresent()
         ? partition.lag().orElse(0)
         : partition.end().orElse(0) - position();
   }
 
-  /** The first sample that saw records wait at this offset; now if none has. */
+  /**
+   * Returns the time of the first lag sample that had unread records at the current committed
+   * offset, or the current time if there is none.
+   */
   long sampledSinceMs() {
     return backlog.map(Backlog::sinceMs).orElse(nowMs);
   }
 
   /**
-   * Since when records wait at this offset. Where the samples do not reach back far enough, as
-   * after a failover, the last commit and the age of the first unread record tell.
+   * Returns the time since which records have been waiting at the committed offset. If the samples
+   * do not reach back far enough, as after a failover, it is estimated from the last commit and the
+   * age of the first unread record.
    */
   long sinceMs() {
     long sampledMs = sampledSinceMs();
@@ -79,7 +92,10 @@ final class PartitionProgress {
     return fromMs == 0 ? sampledMs : Math.min(sampledMs, fromMs);
   }
 
-  /** A new owner needs time for its first commit. */
+  /**
+   * Returns how long records have waited for a commit, counted at most from the last change of
+   * members, because a new owner needs time for its first commit.
+   */
   long waitedMs() {
     return nowMs - Math.max(sinceMs(), evidence.changedMs());
   }
@@ -106,7 +122,10 @@ final class PartitionProgress {
     return last.isRecent(nowMs) ? Reading.REPEATS : Reading.STOPPED;
   }
 
-  /** Without a sample, the unread records may have come a moment ago. */
+  /**
+   * Returns whether the coordinator has sampled unread records in this partition. If not, they may
+   * have arrived only a moment ago.
+   */
   private boolean isSampled() {
     return evidence.backlog(partition).isPresent();
   }
@@ -118,18 +137,25 @@ final class PartitionProgress {
         .orElse(position() + 1);
   }
 
-  /** Whether the application itself is known to get the newest records. */
+  /**
+   * Returns whether the application, and not just its client library, is known to receive the
+   * newest records.
+   */
   boolean isSeenToKeepUp() {
     return reading() == Reading.KEEPS_UP && fetch.filter(OwnerFetch::provesPoll).isPresent();
   }
 
-  /** Whether the group's commits stay behind the records, and not merely between two commits. */
+  /**
+   * Returns whether the group's commits are persistently behind the produced records, rather than
+   * just between two commits.
+   */
   boolean trails() {
     return evidence
         .backlog(partition)
         .filter(it -> it.course().isPresent() ? it.trails() : reading() != Reading.KEEPS_UP)
         .filter(_ -> !isSeenToKeepUp())
-        // It waits at a transaction. Its commits may stop before markers or aborted records.
+        // The consumer waits at an open transaction. Its commits may stop before markers or aborted
+        // records.
         .filter(_ -> reading() != Reading.KEEPS_UP || !evidence.isHeld(partition))
         .isPresent();
   }
@@ -149,12 +175,18 @@ final class PartitionProgress {
     };
   }
 
-  /** A consumer that catches up works off what it has fetched, one partition after the other. */
+  /**
+   * Returns whether the partition may merely be waiting its turn: its owner has committed recently
+   * and is catching up, one partition after the other.
+   */
   private boolean mayWaitItsTurn() {
     return nowMs - ownersLastCommitMs() < GroupThresholds.LEFT_BEHIND_MS && evidence.isCatchingUp();
   }
 
-  /** A consumer may need minutes for what it has fetched. Its commits are then regular. */
+  /**
+   * Returns the partition's state for an owner that has stopped fetching it. It is stuck unless
+   * commits still come on schedule, since a consumer may need minutes for what it has fetched.
+   */
   private State whileNotFetching() {
     if (!is(Course.EXPECTED) || isLeftBehind(Reading.STOPPED)) {
       return State.STUCK;
@@ -162,7 +194,10 @@ final class PartitionProgress {
     return trails() ? State.FINE : State.UNCLEAR;
   }
 
-  /** librdkafka commits nothing for a partition in which it has started at the end. */
+  /**
+   * Returns whether the owner has recently committed in other partitions, but never in this one.
+   * librdkafka commits nothing for a partition in which it has started at the end.
+   */
   private boolean commitsElsewhere() {
     return !ownerCommits() && nowMs - ownersLastCommitMs() < GroupThresholds.STUCK_MS;
   }
@@ -171,7 +206,11 @@ final class PartitionProgress {
     return evidence.owner(partition).map(it -> it.lastCommitMs().orElse(0)).orElse(0L);
   }
 
-  /** It may commit after so many records, and so less often when fewer come. */
+  /**
+   * Returns the partition's state for an application that keeps polling. It is stuck only after a
+   * very long wait, because an application that commits by record count commits less often when
+   * fewer records arrive.
+   */
   private State whilePolling() {
     return is(Course.OVERDUE) && waitedMs() >= GroupThresholds.RARE_COMMIT_MS
         ? State.STUCK
@@ -182,7 +221,7 @@ final class PartitionProgress {
     return partition.lastCommitMs().orElse(-1) >= evidence.changedMs();
   }
 
-  /** Whether the owner commits on, and does not read on here. */
+  /** Returns whether the owner keeps committing but has stopped advancing in this partition. */
   private boolean isLeftBehind(Reading reading) {
     long fromMs = Math.max(sampledSinceMs(), evidence.changedMs());
     return (reading == Reading.STOPPED || reading == Reading.REPEATS)

@@ -18,9 +18,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
-/** Why the records of a share group wait, come again or are given up. */
+/** Explains why the records of a share group are waiting, redelivered or discarded. */
 final class QueueFindings {
-  /** The default duration of a lock. */
+  /**
+   * The time after which an unfinished record counts as slow. It is the default duration of a
+   * record lock.
+   */
   private static final long SLOW_MS = 30_000;
 
   private final GroupEvidence evidence;
@@ -55,7 +58,7 @@ final class QueueFindings {
         .toList();
   }
 
-  /** The matching partitions, if there are any. */
+  /** Returns the loaded share partitions that match the predicate, or empty if none does. */
   private Optional<List<QueuePartition>> where(Predicate<QueuePartition> matches) {
     List<QueuePartition> found =
         queue.partitions().stream().flatMap(it -> it.loaded().stream()).filter(matches).toList();
@@ -113,7 +116,10 @@ final class QueueFindings {
             ShellCommand.of("groups config get", group, "share.partition.max.record.locks"));
   }
 
-  /** Whether the coordinator's samples have seen no record finished for so long. */
+  /**
+   * Returns whether the coordinator's samples show no finished record in the share partition for at
+   * least this duration.
+   */
   private boolean hasStood(QueuePartition partition, long durationMs) {
     return evidence
         .partition(id(partition))
@@ -169,7 +175,10 @@ final class QueueFindings {
             .formatted(names(partitions), Amounts.duration(dueMs - evidence.nowMs())));
   }
 
-  /** Records are ready, and no member asks for any. */
+  /**
+   * Returns whether a share partition has had deliverable records for a long time, while all
+   * members have stopped fetching.
+   */
   private boolean isUntouched(QueuePartition partition) {
     List<GroupView.Member> members = evidence.group().members();
     return partition.waiting() > partition.backingOff()
@@ -211,7 +220,11 @@ final class QueueFindings {
             ShellCommand.of("groups config set", group, DeadLetterTopic.SETTING + "=" + topic));
   }
 
-  /** Age alone says nothing: in a backlog all records are old. */
+  /**
+   * Returns whether the oldest unfinished record is held by a member, and either was redelivered or
+   * is old while later records were finished. Age alone is not enough, because all records in a
+   * backlog are old.
+   */
   private boolean hasSlowRecord(QueuePartition partition) {
     boolean isOldAndOvertaken =
         evidence

@@ -25,7 +25,11 @@ final class QueueHeapFindings {
         .toList();
   }
 
-  /** A group that gets no session or no share partition has no limit to report there. */
+  /**
+   * Returns a finding for each node that lacks the heap for further sessions or share partitions of
+   * the group. This needs its own query, because a share partition that was never loaded reports no
+   * limit.
+   */
   static List<Finding> refusals(Reports reports, String group) {
     return reports.askAll(new QueuesQuery(Optional.of(group), false)).byNode().entrySet().stream()
         .filter(each -> each.getValue().lacksHeap())

@@ -28,7 +28,10 @@ final class RebalanceFindings {
 
   private RebalanceFindings() {}
 
-  /** Repeated rebalances, or else the last removal of a member. */
+  /**
+   * Returns a finding if the group's recent events show repeated rebalances, or else a note on the
+   * last member that was removed after a timeout.
+   */
   static Optional<Finding> history(String group, List<GroupEvent> events, long nowMs) {
     List<GroupEvent> recent =
         events.stream().filter(it -> nowMs - it.timeMs() < GroupThresholds.FAILURES_MS).toList();
@@ -47,12 +50,12 @@ final class RebalanceFindings {
     return timeouts.reversed().stream().findFirst().map(last -> removed(group, last));
   }
 
-  /** Empty unless the group keeps rebalancing. */
+  /** Returns the finding that the group keeps rebalancing, or empty if it does not do so now. */
   static Optional<Finding> problem(String group, GroupReport report) {
     return history(group, report.events(), report.timeMs()).filter(Finding::isProblem);
   }
 
-  /** The departures of clients that left more than once. */
+  /** Returns the leave events of the clients that have left the group more than once. */
   private static List<GroupEvent> repeatedLeaves(List<GroupEvent> events) {
     return IntStream.range(0, events.size())
         .filter(i -> events.get(i).cause() == GroupCause.MEMBER_LEFT && !endsRun(events, i))
@@ -67,7 +70,10 @@ final class RebalanceFindings {
         .toList();
   }
 
-  /** A job that runs now and then leaves its group empty, one member after the other. */
+  /**
+   * Returns whether the leave event at this index is the normal end of a scheduled job: the members
+   * leave one after the other until the group is empty.
+   */
   private static boolean endsRun(List<GroupEvent> events, int leave) {
     return !events.get(leave).isSlowPoll()
         && events.subList(leave + 1, events.size()).stream()
@@ -75,7 +81,10 @@ final class RebalanceFindings {
             .anyMatch(GroupEvent::leavesGroupEmpty);
   }
 
-  /** Members that all fail at once, or stop for good, do not keep a group rebalancing. */
+  /**
+   * Returns whether a member joined between the first and the last failure. Members that all fail
+   * at once, or stop for good, do not keep a group rebalancing.
+   */
   private static boolean joinsBetween(List<GroupEvent> events, List<GroupEvent> failures) {
     return events.stream()
         .filter(event -> event.sequence() > failures.getFirst().sequence())
@@ -90,7 +99,10 @@ final class RebalanceFindings {
     };
   }
 
-  /** A member has a new id after each failure, so its client identifies it. */
+  /**
+   * Returns the client ID and host of the event's member as text. They identify a member across
+   * failures, after which it has a new member ID.
+   */
   private static String client(GroupEvent event) {
     return event
         .member()
@@ -182,7 +194,10 @@ final class RebalanceFindings {
         .step(remedy(last));
   }
 
-  /** The members that a running rebalance waits for. */
+  /**
+   * Returns a finding about the members that a running rebalance waits for, or empty if there are
+   * none.
+   */
   static Optional<Finding> waiting(GroupEvidence evidence) {
     GroupView group = evidence.group();
     List<GroupView.Member> late =

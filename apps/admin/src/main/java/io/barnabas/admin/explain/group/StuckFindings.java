@@ -17,15 +17,22 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Words the {@link PartitionProgress} of a group: where it is stuck, and where that cannot be told.
+ * Turns the {@link PartitionProgress} of a group's partitions into findings about stuck partitions,
+ * and into gaps where progress is unclear.
  */
 final class StuckFindings {
-  /** A member that keeps up commits its records sooner. */
+  /**
+   * Records that have waited this long for a commit count as behind. A member that keeps up commits
+   * sooner.
+   */
   private static final long BEHIND_MS = 10_000;
 
   private StuckFindings() {}
 
-  /** The partitions whose owner does not advance them. */
+  /**
+   * Returns a finding about the partitions in which the assigned member makes no progress, or empty
+   * if there are none.
+   */
   static Optional<Finding> stuck(GroupEvidence evidence) {
     List<PartitionProgress> stuck =
         ofIdleOwners(
@@ -96,7 +103,10 @@ final class StuckFindings {
     };
   }
 
-  /** The partitions that may be stuck, or in which the group may be too slow. */
+  /**
+   * Returns an entry of missing information if it is too early to tell whether partitions are stuck
+   * or the group is too slow.
+   */
   static List<Unknown> unclear(GroupEvidence evidence) {
     List<PartitionProgress> unclear =
         ofIdleOwners(evidence, it -> it.state() == PartitionProgress.State.UNCLEAR);
@@ -123,7 +133,10 @@ final class StuckFindings {
     return List.of();
   }
 
-  /** The age of a record that is only in tiered storage is unknown. The last commit stands in. */
+  /**
+   * Returns the age of the first unread record. If that is unknown, as for a record that is only in
+   * tiered storage, returns the age of the last commit.
+   */
   private static long possibleAgeMs(GroupEvidence evidence, GroupView.Partition partition) {
     long nowMs = evidence.nowMs();
     return partition.lagMs().orElse(nowMs - partition.lastCommitMs().orElse(nowMs));
@@ -145,7 +158,10 @@ final class StuckFindings {
     };
   }
 
-  /** Why a group that keeps up has a lag nevertheless. */
+  /**
+   * Returns a note if the lag exists only because the members commit rarely, although they fetch
+   * all records.
+   */
   static Optional<Finding> rareCommits(GroupEvidence evidence) {
     List<PartitionProgress> fetched =
         evidence.unread().stream()
@@ -166,7 +182,11 @@ final class StuckFindings {
                         .formatted(ago(evidence, first.partition().lastCommitMs()))));
   }
 
-  /** A slow consumer works through one partition's fetch at a time, while its others wait. */
+  /**
+   * Returns the matching partitions with unread records, except those whose owner is clearing a
+   * backlog in any partition. A slow consumer processes one partition's fetch at a time, so its
+   * other partitions only appear stuck.
+   */
   private static List<PartitionProgress> ofIdleOwners(
       GroupEvidence evidence, Predicate<PartitionProgress> matches) {
     Set<String> busy =

@@ -32,7 +32,10 @@ final class SurveyFindings {
         .min(Comparator.comparing(finding -> finding.is(GroupProblem.RECORDS_DISCARDED)));
   }
 
-  /** One finding for each cause. A group counts for its worst problem. */
+  /**
+   * Summarizes the groups' explanations in one finding for each cause. Each group is counted only
+   * under its worst problem.
+   */
   static List<Finding> of(Map<String, Explanation> byGroup) {
     Map<GroupProblem, Map<String, Finding>> byCause = new EnumMap<>(GroupProblem.class);
     byGroup.forEach((group, explanation) ->
@@ -99,9 +102,8 @@ final class SurveyFindings {
   }
 
   /**
-   * The groups about which nothing can be said.
-   *
-   * @param limit why some were not examined
+   * Returns the entries of missing information for the groups whose verdict is "cannot tell", and
+   * for those that were not examined. @param limit why some were not examined
    */
   static List<Unknown> gaps(
       Map<String, Explanation> examined, List<String> unexamined, String limit) {

@@ -18,11 +18,12 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Narrows the coordinators' suspects down with a few cheap queries. Otherwise groups that never
- * commit, or were just restarted, would use up the few full examinations.
+ * Filters the groups that coordinators report as possibly unhealthy (suspects) with a few cheap
+ * queries. Otherwise groups that never commit, or were just restarted, would use up the few full
+ * examinations.
  */
 final class SuspectList {
-  /** Bounds the queries for fetches to five. */
+  /** The maximum number of clients whose fetches are read, which takes five queries. */
   private static final int MAX_CLIENT_IDS = 5 * GroupExplainer.MAX_CLIENT_IDS;
 
   private static final int MAX_HISTORIES = 100;
@@ -37,7 +38,7 @@ final class SuspectList {
 
   private record Reported(int node, long nowMs, Suspect suspect) {}
 
-  /** The wanted suspects that remain, the worst first. */
+  /** Returns the selected suspect groups that the cheap checks could not clear, the worst first. */
   static List<Suspect> of(
       Reports reports, Responses<SuspectsReport> responses, Predicate<Suspect> isWanted) {
     List<Reported> all = new ArrayList<>();

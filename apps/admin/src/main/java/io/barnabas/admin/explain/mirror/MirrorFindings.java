@@ -26,14 +26,15 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * How far a mirror is behind, and what keeps it from copying.
- *
- * @param topic the one that is explained; empty for the whole mirror
+ * Builds the findings on how far a mirror is behind, and on what keeps it from copying. @param
+ * topic the topic that is explained; empty for the whole mirror
  */
 public record MirrorFindings(MirrorView view, Optional<String> topic) {
   private static final int MAX_DETAILS = 5;
 
-  /** The settings of topics with less lag are not read. */
+  /**
+   * The lag from which a mirrored topic's settings are read, to compare the lag with its retention.
+   */
   private static final long NOTABLE_LAG_MS = 10_000;
 
   /** The findings about all mirrors, or about that of one topic. Needs Describe on the cluster. */
@@ -49,7 +50,10 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
     return findings;
   }
 
-  /** Worst first. Asks the nodes only about topics that fail or lag. */
+  /**
+   * Returns all findings about the mirror, the worst first. The nodes are queried again only about
+   * topics that fail or lag.
+   */
   public List<Finding> all(Admin admin, Reports reports) {
     if (view.topics().isEmpty() && !view.promoted().isEmpty()) {
       return Stream.of(lateWrites(), notCopied()).flatMap(Optional::stream).toList();
@@ -144,7 +148,10 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             .step("Compare the records.", command("verify")));
   }
 
-  /** The copy equals its source again, so this is no problem that an operator could resolve. */
+  /**
+   * Returns a note if the mirror has skipped records that its source had already deleted. It is
+   * only a note, because the copy equals its source again.
+   */
   private Optional<Finding> skippedRecords() {
     List<String> details = topicNotes(MirrorStatus.HAS_GAPS);
     String what =
@@ -232,7 +239,10 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             command("promote").flag("--force"));
   }
 
-  /** The topics here have the settings of the source. */
+  /**
+   * Returns a warning if the mirror's lag exceeds half of a topic's retention of records or
+   * tombstones. It uses the local topics' settings, which are copies of the source's.
+   */
   Optional<Finding> nearRetention(TopicConfigs configs) {
     List<String> details =
         view.topics().stream()

@@ -50,7 +50,10 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
     return new BrokerStates(reports.brokers(), history.events());
   }
 
-  /** The gaps that missing reports leave. A fenced broker is expected to be silent. */
+  /**
+   * Converts missing reports into entries of missing information, except for silent brokers that
+   * are fenced, which are not expected to respond.
+   */
   public List<Unknown> gaps(List<MissingNode> missing) {
     return Unknown.of(
         missing.stream().filter(it -> !it.isSilent() || !isFenced(it.node())).toList());
@@ -64,7 +67,10 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
     return brokers.stream().anyMatch(broker -> broker.id() == node && broker.isFenced());
   }
 
-  /** The event since which a broker is fenced. */
+  /**
+   * Returns the event, a fencing or a registration, since which a broker has been fenced; empty if
+   * the history has none.
+   */
   private Optional<Event> fencing(int node) {
     return latest(node, LIFECYCLE).filter(event -> event.kind() != EventKind.BROKER_UNFENCED);
   }

@@ -23,23 +23,32 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What clients do to a topic: refused writes and long transactions. Other commands say more. */
+/**
+ * Builds the findings about a topic that clients cause: refused writes and long open transactions.
+ * Other commands give the details.
+ */
 public final class ClientFindings {
   /** A transaction that is open for longer is worth a note. */
   public static final long LONG_TRANSACTION_MS = Duration.ofSeconds(10).toMillis();
 
-  /** The default of transaction.timeout.ms. */
+  /**
+   * A transaction that is open for longer than this causes a warning. It is the default of
+   * transaction.timeout.ms.
+   */
   private static final long TOO_LONG_TRANSACTION_MS = Duration.ofMinutes(1).toMillis();
 
   private static final long RECENT_MS = Duration.ofMinutes(1).toMillis();
 
-  /** Writes that have not been refused for this long may work again. */
+  /** Refused writes are a warning for this long after the last refusal, and then only a note. */
   private static final long ONGOING_MS = Duration.ofSeconds(15).toMillis();
 
   private static final int MAX_FINDINGS = 3;
   private static final int MAX_NAMED_CLIENTS = 10;
 
-  /** Every election causes these, and producers retry them at once. */
+  /**
+   * The Produce errors that are not reported, because every leader election causes them and
+   * producers retry at once.
+   */
   private static final Set<String> ROUTINE =
       Set.of(
           "NOT_LEADER_OR_FOLLOWER",
@@ -126,7 +135,10 @@ public final class ClientFindings {
     return lines;
   }
 
-  /** The long ones among the transactions that hold up partitions. */
+  /**
+   * Returns findings about the transactions that have held up read_committed consumers for more
+   * than ten seconds.
+   */
   static List<Finding> openTransactions(List<TransactionSummary> transactions) {
     return transactions.stream()
         .filter(each -> each.openForMs().orElse(0) > LONG_TRANSACTION_MS)

@@ -14,14 +14,20 @@ import java.util.Optional;
 
 /** What is wrong with one replica now, and the remedy. */
 record Diagnosis(TopicCause cause, String why, List<Step> steps) {
-  /** A follower that is behind fetches without a pause, or backs off for a second. */
+  /**
+   * A lagging follower counts as not fetching after this time without a fetch. Normally it fetches
+   * continuously, or backs off for a second.
+   */
   private static final long NOT_FETCHING_MS = 5_000;
 
   private Diagnosis(TopicCause cause, String why, Step step) {
     this(cause, why, List.of(step));
   }
 
-  /** What keeps a replica from working at all; empty if its node and its disk are well. */
+  /**
+   * Diagnoses a replica that cannot work at all, because of its broker, its disk or its files.
+   * Returns empty if none of them has a problem.
+   */
   static Optional<Diagnosis> ofNode(ReplicaPosition replica, BrokerStates brokers) {
     int node = replica.node();
     if (!brokers.isRegistered(node)) {

@@ -9,13 +9,19 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** Records that consumers cannot read, because the ISR is below its minimum. */
+/**
+ * Builds the finding about records that consumers cannot read, because the high watermark stops
+ * while the ISR is below min.insync.replicas.
+ */
 final class HighWatermarkFindings {
   private record Stopped(TopicPartition id, int inSync, long highWatermark, long logEndOffset) {}
 
   private HighWatermarkFindings() {}
 
-  /** One finding for all such partitions, with the numbers of the first. */
+  /**
+   * Returns one finding for all partitions whose high watermark has stopped, with the offsets of
+   * the first; empty if there are none.
+   */
   static Optional<Finding> of(List<PartitionView> partitions) {
     List<Stopped> all = partitions.stream().flatMap(each -> stopped(each).stream()).toList();
     if (all.isEmpty()) {

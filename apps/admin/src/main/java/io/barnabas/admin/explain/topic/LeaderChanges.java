@@ -25,7 +25,10 @@ public final class LeaderChanges {
   private final List<String> topics;
   private Optional<List<Event>> events = Optional.empty();
 
-  /** Asks one query for all these topics, when the first lines are needed. */
+  /**
+   * Prepares the descriptions for these topics. Their events are read with a single query, when
+   * first needed.
+   */
   public LeaderChanges(Reports reports, List<String> topics) {
     this.reports = reports;
     this.topics = List.copyOf(topics);
@@ -45,7 +48,10 @@ public final class LeaderChanges {
     return events.orElseThrow();
   }
 
-  /** The latest changes first; none if no leader has changed, or the cluster has no history. */
+  /**
+   * Returns up to three lines on since when and why the topic's partitions have their leaders, the
+   * latest first. There are none if no leader has changed, or the cluster has no history.
+   */
   public List<String> of(TopicView topic) {
     Map<Integer, Integer> leaders = new HashMap<>();
     topic.partitions().forEach(each -> leaders.put(each.partition(), each.leader()));

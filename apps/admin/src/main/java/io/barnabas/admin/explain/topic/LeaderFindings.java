@@ -27,7 +27,9 @@ final class LeaderFindings {
 
   private LeaderFindings() {}
 
-  /** The latest elections first. */
+  /**
+   * Returns notes on the elections that chose the partitions' current leaders, the latest first.
+   */
   static List<Finding> of(List<PartitionView> partitions) {
     List<Election> elections = new ArrayList<>();
     for (PartitionView partition : partitions) {

@@ -8,7 +8,10 @@ import org.apache.kafka.common.TopicPartition;
 record PartitionNames(List<TopicPartition> all) {
   private static final int MAX_NAMED = 3;
 
-  /** The names with the fitting form of a verb, such as {@code a-0 and a-1 are}. */
+  /**
+   * Returns the partitions' names followed by the singular or plural verb, such as {@code a-0 and
+   * a-1 are}.
+   */
   String with(String singular, String plural) {
     return this + " " + (all.size() == 1 ? singular : plural);
   }

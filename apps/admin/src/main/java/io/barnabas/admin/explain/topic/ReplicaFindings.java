@@ -32,7 +32,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class ReplicaFindings {
 
-  /** Worst first. */
+  /** The effect of a replica's problem on its partition, declared from worst to mildest. */
   private enum Symptom {
     OFFLINE,
     LEADER_WAITS,
@@ -56,7 +56,10 @@ public final class ReplicaFindings {
 
   private ReplicaFindings() {}
 
-  /** Each finding names the node whose replicas it is about, if there is one. */
+  /**
+   * Returns the findings about the unhealthy partitions of a page. Each names the node whose
+   * replicas it is about, if there is one.
+   */
   public static List<Finding> of(PartitionPage page, BrokerStates brokers) {
     List<Integer> silent =
         page.missing().stream().filter(MissingNode::isSilent).map(MissingNode::node).toList();
@@ -84,7 +87,10 @@ public final class ReplicaFindings {
         : led(partition, brokers, silent);
   }
 
-  /** Only the replicas that could lead are causes. If the metadata names none, any may be one. */
+  /**
+   * Diagnoses an offline partition through the replicas that could lead it: those in the ISR or
+   * ELR, or all if both are empty.
+   */
   private static Stream<Case> offline(
       Symptom symptom, PartitionView partition, BrokerStates brokers) {
     boolean namesNone = partition.isr().isEmpty() && partition.elr().isEmpty();
@@ -206,7 +212,10 @@ public final class ReplicaFindings {
     };
   }
 
-  /** The cause at the time of the event may differ from the present one, as after a restart. */
+  /**
+   * Adds to a finding why the replica left the ISR. That cause may differ from the present one, as
+   * after a restart.
+   */
   private static Finding withEvidence(Finding finding, Case first) {
     return finding.details(
         first
@@ -219,7 +228,10 @@ public final class ReplicaFindings {
             .toList());
   }
 
-  /** Adds the steps that lose nothing, and then the unclean election of each partition. */
+  /**
+   * Adds the remedies to a finding about offline partitions: first those that lose nothing, and
+   * then the unclean election of each partition.
+   */
   private static Finding withWaysOut(Finding finding, List<Case> cases, BrokerStates brokers) {
     Case first = cases.getFirst();
     List<Integer> behind =
@@ -242,7 +254,10 @@ public final class ReplicaFindings {
         .steps(UncleanElectionAdvice.steps(electable));
   }
 
-  /** A corrupt replica is repaired from any other one, even from one that is behind. */
+  /**
+   * Returns the steps that could repair corrupt replicas: starting a fenced broker with another
+   * replica, even a lagging one, or restoring the files.
+   */
   private static List<Step> repairSteps(List<Case> cases, BrokerStates brokers) {
     List<PartitionView> corrupt =
         cases.stream()
@@ -274,8 +289,9 @@ public final class ReplicaFindings {
   }
 
   /**
-   * An unclean election can take any replica on a running node, even a corrupt one or one without
-   * its directory. It replaces a waiting leader only while an eligible replica is away.
+   * Returns whether an unclean election could give the partition a leader. It can choose any
+   * replica on a running node, even a corrupt one or one without its directory. It replaces a
+   * waiting leader only while an eligible replica is away.
    */
   private static boolean isElectable(PartitionView partition, BrokerStates brokers) {
     return (partition.leader().isEmpty() || !partition.elr().isEmpty())

@@ -27,21 +27,28 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Why old records are still there. Partitions with the same cause share a finding, which has the
- * numbers of the largest.
- *
- * @param partition the one that is explained; empty for the whole topic
- * @param nowMs by the leaders' clocks
+ * Explains why retention or compaction has not removed old records yet. Partitions with the same
+ * cause share a finding, which has the numbers of the largest. @param partition the partition that
+ * is explained; empty for the whole topic @param nowMs the time by the leaders' clocks
  */
 record RetentionFindings(
     String topic, OptionalInt partition, List<PartitionRetention> partitions, long nowMs) {
-  /** Clocks differ a little. Only a timestamp that is further ahead delays retention noticeably. */
+  /**
+   * A record's timestamp may be this far in the future without a finding, since clocks differ a
+   * little.
+   */
   private static final long CLOCK_SKEW_MS = Duration.ofMinutes(1).toMillis();
 
-  /** By default a node refuses timestamps that are further ahead. */
+  /**
+   * A timestamp further in the future than this causes a warning instead of a note. By default a
+   * node refuses such timestamps.
+   */
   private static final long FAR_AHEAD_MS = Duration.ofHours(1).toMillis();
 
-  /** With this many segments in the limit, a log exceeds it by a quarter at most. */
+  /**
+   * The suggested segment size or age is the retention limit divided by this number, so that a log
+   * exceeds the limit by a quarter at most.
+   */
   private static final int SEGMENTS_PER_LIMIT = 4;
 
   private static final long MIN_SEGMENT_MS = Duration.ofMinutes(1).toMillis();
@@ -64,7 +71,9 @@ record RetentionFindings(
     return findings;
   }
 
-  /** The limits in effect, and the age of the oldest segment. */
+  /**
+   * Returns sentences on the retention limits in effect, and on when the oldest segment expires.
+   */
   List<String> facts() {
     List<String> facts = new ArrayList<>(policy());
     partitions.stream()
@@ -77,7 +86,10 @@ record RetentionFindings(
     return facts;
   }
 
-  /** The limits in effect. */
+  /**
+   * Returns a sentence on the topic's cleanup policy and retention limits, or none if no partition
+   * was reported.
+   */
   List<String> policy() {
     return partitions.stream().limit(1).map(it -> policy(it.settings())).toList();
   }
@@ -201,7 +213,10 @@ record RetentionFindings(
     return withTrim(advised, log).details(trimmed(log));
   }
 
-  /** A trim ends in the middle of a segment, so the finding outlasts it. */
+  /**
+   * Returns a line which explains that trimmed records stay on disk, if the log start offset lies
+   * inside the oldest segment.
+   */
   private List<String> trimmed(PartitionRetention log) {
     return log.logStartOffset() > log.oldest().baseOffset()
         ? List.of(

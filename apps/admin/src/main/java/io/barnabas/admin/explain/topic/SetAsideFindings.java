@@ -36,7 +36,10 @@ public final class SetAsideFindings {
 
   private SetAsideFindings() {}
 
-  /** The errors about unaccepted losses, and the {@link #note}. */
+  /**
+   * Returns the errors about unaccepted record losses, followed by the note about files that were
+   * set aside.
+   */
   public static List<Finding> of(Responses<SetAsideReport> responses) {
     return Stream.concat(
             RecordLosses.in(responses.byNode()).findings().stream()
@@ -46,8 +49,9 @@ public final class SetAsideFindings {
   }
 
   /**
-   * Empty if no node reports a folder, or if all are unaccepted losses, which have findings of
-   * their own. Nodes of earlier releases give no report.
+   * Returns one note about all folders that the nodes have set aside. It is empty if there are
+   * none, or if all are unaccepted losses, which have findings of their own. Nodes of earlier
+   * releases give no report.
    */
   public static Optional<Finding> note(Responses<SetAsideReport> responses) {
     Map<Integer, SetAsideReport> reports = responses.byNode();

@@ -31,9 +31,8 @@ public final class TieringFindings {
   }
 
   /**
-   * The findings about a topic or a partition.
-   *
-   * @param partitions one at least
+   * Returns the findings about the tiered storage of a topic or a partition. @param partitions must
+   * not be empty
    */
   static List<Finding> of(List<TieredPartition> partitions, TopicConfigs configs, long nowMs) {
     TieringView view = TieringView.of(partitions, false);
@@ -124,7 +123,10 @@ public final class TieringFindings {
             : "Uploaded segments leave the disk beyond %s.".formatted(String.join(" or ", limits)));
   }
 
-  /** A limit's name and value, if it is known and in force. */
+  /**
+   * Formats a topic's limit as "name (value)", or returns empty if the setting is unknown or
+   * negative.
+   */
   private static Optional<String> described(String topic, TopicConfigs configs, String setting) {
     return configs
         .value(topic, setting)

@@ -68,7 +68,10 @@ public final class TopicExplainer {
     return new TopicExplainer(admin, reports, topic, OptionalInt.empty()).explain();
   }
 
-  /** The reports contradict each other if a broker is fenced or unfenced between them. */
+  /**
+   * Builds the explanation, and builds it once more if a broker was fenced or unfenced meanwhile,
+   * because the reports could then contradict each other.
+   */
   private Explanation explain() {
     BrokerStates brokers = BrokerStates.read(reports);
     Explanation explanation = explain(brokers);
@@ -145,7 +148,10 @@ public final class TopicExplainer {
     return out.events(history.events()).unknowns(history.unknowns()).build();
   }
 
-  /** A silent node matters only if it has a replica. */
+  /**
+   * Records the nodes that gave no report; they affect the verdict only if they have a replica.
+   * Adds a finding if a silent node is in the ISR while no controller is active.
+   */
   private void addSilence(Explanation.Builder out, PartitionPage page, BrokerStates brokers) {
     out.unknowns(brokers.gaps(page.missing()))
         .gaps(
@@ -173,14 +179,20 @@ public final class TopicExplainer {
         .anyMatch(replica -> replica.node() == node && condition.test(replica));
   }
 
-  /** False without Describe on the cluster. */
+  /**
+   * Returns whether all responding nodes report that no controller is active. Returns false if the
+   * user lacks Describe on the cluster.
+   */
   private boolean lacksActiveController() {
     Collection<NodeReport> nodes = reports.askAll(new NodeQuery()).byNode().values();
     return !nodes.isEmpty()
         && nodes.stream().allMatch(it -> it.cluster().activeController().isEmpty());
   }
 
-  /** Without Describe on the cluster, only the reassignments that have begun are shown. */
+  /**
+   * Adds the balancer's findings about the topic. Without Describe on the cluster there are none,
+   * and only reassignments that have begun are shown.
+   */
   private void addMoves(Explanation.Builder out, PartitionPage page) {
     Set<Integer> nodes =
         page.partitions().stream()

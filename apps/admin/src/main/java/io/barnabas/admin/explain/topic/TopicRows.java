@@ -29,16 +29,14 @@ import org.apache.kafka.common.errors.ApiException;
 /** A {@link TopicList} in which each topic has its worst problem. */
 public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNode> missing) {
   /**
-   * A topic.
-   *
-   * @param problem apart from those that the counts of its partitions show
+   * One topic in the list. @param problem its worst problem, apart from those that the counts of
+   * its partitions show
    */
   public record Row(@Json.Inline TopicReport report, Optional<Finding> problem) {}
 
   /**
-   * Asks all brokers.
-   *
-   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
+   * Reads a page of topics, each with its worst problem, from all brokers. @throws RuntimeException
+   * if no broker reports; see {@link Responses#orThrow}
    */
   public static TopicRows read(Reports reports, TopicList.Selection selection) {
     return read(reports, selection, reports.askAll(TieringView.ALL));
@@ -51,7 +49,10 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
    */
   public record Problems(Map<String, Finding> byTopic, List<String> gaps) {}
 
-  /** Does not fail, because a list of topics is of use without them. Apache Kafka reports none. */
+  /**
+   * Returns the worst problem of each topic. A failure becomes a gap instead of an exception,
+   * because a list of topics is useful without the problems. Apache Kafka reports none.
+   */
   public static Problems problems(Reports reports) {
     try {
       return problems(reports, reports.askAll(TieringView.ALL));
