@@ -24,7 +24,7 @@ public final class ErrorMessages {
    * because the sentence may quote text from a client.
    */
   public static String of(Throwable failure) {
-    return Printable.lines(describe(reason(failure)));
+    return Printable.lines(describe(unwrapFailure(failure)));
   }
 
   private static String describe(Throwable reason) {
@@ -37,8 +37,8 @@ public final class ErrorMessages {
       case TimeoutException e ->
           sentence("The cluster did not respond in time: " + text)
               + " See 'barnabas cluster status'.";
-      case SslAuthenticationException e -> failedHandshake(e);
-      case ApiException e -> sentence(text.strip().replaceAll("\\.$", "") + code(e));
+      case SslAuthenticationException e -> describeFailedHandshake(e);
+      case ApiException e -> sentence(text.strip().replaceAll("\\.$", "") + errorNameSuffix(e));
       case KafkaException e -> sentence(text);
       case NoSuchFileException e -> "There is no file or directory " + text + ".";
       case AccessDeniedException e -> "This user may not use " + text + ".";
@@ -50,7 +50,7 @@ public final class ErrorMessages {
    * Describes a failed TLS handshake by its root cause, because Kafka's client says only that the
    * handshake failed.
    */
-  private static String failedHandshake(SslAuthenticationException failure) {
+  private static String describeFailedHandshake(SslAuthenticationException failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();
@@ -72,12 +72,12 @@ public final class ErrorMessages {
    * Returns Kafka's name of the error in parentheses, so that users can search for it, or an empty
    * string for an unknown error.
    */
-  private static String code(ApiException failure) {
+  private static String errorNameSuffix(ApiException failure) {
     Errors error = Errors.forException(failure);
     return error == Errors.UNKNOWN_SERVER_ERROR ? "" : " (" + error + ")";
   }
 
-  private static Throwable reason(Throwable failure) {
+  private static Throwable unwrapFailure(Throwable failure) {
     Throwable reason = failure;
     while (isWrapper(reason) && reason.getCause() != null) {
       reason = reason.getCause();

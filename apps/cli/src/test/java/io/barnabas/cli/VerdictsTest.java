@@ -277,7 +277,7 @@ class VerdictsTest {
         Reports reports = new Reports(config)) {
       return GroupSurvey.ofList(admin, reports)
           .examine(new GroupsQuery(Optional.empty(), Optional.empty()), Set.of("g"))
-          .of("g", type, 1, OptionalLong.of(0));
+          .healthOf("g", type, 1, OptionalLong.of(0));
     }
   }
 

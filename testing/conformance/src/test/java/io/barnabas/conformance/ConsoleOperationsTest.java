@@ -249,12 +249,12 @@ class ConsoleOperationsTest {
     Properties properties = new Properties();
     properties.putAll(node.login(SecuredNode.SUPER_USER));
     properties.put("request.timeout.ms", "5000");
-    var hurried = new QueueRedrive.Means(admin, properties, 0, () -> true);
+    var hurried = new QueueRedrive.StepResources(admin, properties, 0, () -> true);
     assertThat(QueueRedrive.plan(hurried, "many", false, List.of()))
         .extracting(QueueRedrive::ranges, QueueRedrive::uncounted)
         .containsExactly(List.of(new Range(0, 0, 1)), 2L);
 
-    var patient = new QueueRedrive.Means(admin, properties, 0, () -> false);
+    var patient = new QueueRedrive.StepResources(admin, properties, 0, () -> false);
     QueueRedrive step = QueueRedrive.plan(patient, "many", false, List.of());
     for (int sent = 0; sent < copies.size(); sent++) {
       assertThat(step.ranges()).containsExactly(new Range(0, sent, copies.size()));

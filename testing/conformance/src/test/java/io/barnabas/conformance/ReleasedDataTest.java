@@ -249,7 +249,7 @@ class ReleasedDataTest {
     Properties config = new Properties();
     config.put("bootstrap.servers", node.bootstrapServers());
     try (Reports reports = new Reports(config)) {
-      return reports.askAny(EventsQuery.latest(100)).orThrow();
+      return reports.askAny(EventsQuery.latest(100)).firstOrThrow();
     }
   }
 

@@ -253,7 +253,7 @@ class ReportsTest {
       }
       assertThat(
               bob.askAny(new CausesQuery(List.of(new TopicPartition("secret", 0))))
-                  .orThrow()
+                  .firstOrThrow()
                   .events())
           .isEmpty();
       assertThatThrownBy(

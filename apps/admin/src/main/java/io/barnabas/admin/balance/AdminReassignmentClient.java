@@ -58,7 +58,7 @@ record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
   }
 
   @Override
-  public Map<TopicPartition, PartitionReassignment> moving(Set<TopicPartition> of) {
+  public Map<TopicPartition, PartitionReassignment> ongoingReassignments(Set<TopicPartition> of) {
     return Blocking.await(admin.listPartitionReassignments(of).reassignments());
   }
 
@@ -111,7 +111,7 @@ record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
   }
 
   @Override
-  public void pause() {
+  public void sleepBetweenPolls() {
     Blocking.sleep(PAUSE_MS);
   }
 }

@@ -28,19 +28,19 @@ import org.apache.kafka.common.errors.RetriableException;
  */
 final class BalanceExecution {
   /** The number of polls between two progress lines about the copied bytes. */
-  private static final int LOOKS = 8;
+  private static final int POLLS_PER_PROGRESS_LINE = 8;
 
   /**
    * The number of polls (one minute) for which a move waits for its partition to get a leader. A
    * broker's restart takes less time.
    */
-  private static final long PATIENT_LOOKS = 60_000 / ReassignmentClient.PAUSE_MS;
+  private static final long MAX_LEADERLESS_POLLS = 60_000 / ReassignmentClient.PAUSE_MS;
 
   /**
    * The number of polls (ten seconds) for which a broker's metadata may still lack a new partition
    * or a completed reassignment.
    */
-  private static final long LAGGING_LOOKS = 10_000 / ReassignmentClient.PAUSE_MS;
+  private static final long METADATA_LAG_POLLS = 10_000 / ReassignmentClient.PAUSE_MS;
 
   private final ReassignmentClient cluster;
   private final Throttle throttle;
@@ -62,8 +62,8 @@ final class BalanceExecution {
   }
 
   /** Returns the replicas that a partition will have once the reassignment completes. */
-  static List<Integer> target(PartitionReassignment way) {
-    return way.replicas().stream().filter(id -> !way.removingReplicas().contains(id)).toList();
+  static List<Integer> targetReplicas(PartitionReassignment reassignment) {
+    return reassignment.replicas().stream().filter(id -> !reassignment.removingReplicas().contains(id)).toList();
   }
 
   /**
@@ -84,20 +84,20 @@ final class BalanceExecution {
   void move(Round plan, BiPredicate<TopicPartition, PartitionReassignment> concerns, int atOnce) {
     List<Throttle.Copying> underWay =
         plan.underWay().entrySet().stream().map(e -> copying(e.getKey(), e.getValue())).toList();
-    plan.underWay().forEach((id, way) -> incomplete.put(id, target(way)));
+    plan.underWay().forEach((id, reassignment) -> incomplete.put(id, targetReplicas(reassignment)));
     throttle.add(underWay);
-    awaitEnd(underWay, underWay.size());
+    awaitReassignments(underWay, underWay.size());
     plan.underWay().entrySet().stream()
         .filter(e -> !concerns.test(e.getKey(), e.getValue()))
         .forEach(e -> incomplete.remove(e.getKey()));
     done = 0;
     List<Move> left = moveThoseWithLeaders(plan.moves(), atOnce);
-    for (int looks = 0; looks < PATIENT_LOOKS && !left.isEmpty() && isPlanValid(); looks++) {
-      if (looks == 0) {
+    for (int polls = 0; polls < MAX_LEADERLESS_POLLS && !left.isEmpty() && isPlanValid(); polls++) {
+      if (polls == 0) {
         progress.accept("Waiting for a leader of %s.".formatted(left.getFirst().id()));
       }
-      cluster.pause();
-      if (!findLed(left).isEmpty()) {
+      cluster.sleepBetweenPolls();
+      if (!findPartitionsWithLeader(left).isEmpty()) {
         left = moveThoseWithLeaders(left, atOnce);
       }
     }
@@ -136,7 +136,7 @@ final class BalanceExecution {
     List<Move> leaderless = new ArrayList<>();
     for (int from = 0; from < moves.size() && isPlanValid(); from += atOnce) {
       List<Move> next = moves.subList(from, Math.min(moves.size(), from + atOnce));
-      Set<TopicPartition> led = findLed(next);
+      Set<TopicPartition> led = findPartitionsWithLeader(next);
       next.stream().filter(move -> !led.contains(move.id())).forEach(leaderless::add);
       if (!led.isEmpty() && isPlanValid()) {
         moveTogether(next.stream().filter(move -> led.contains(move.id())).toList(), of);
@@ -153,7 +153,7 @@ final class BalanceExecution {
    * Returns the partitions of these moves that have a leader, and records those that the cluster
    * does not have as unknown.
    */
-  private Set<TopicPartition> findLed(List<Move> moves) {
+  private Set<TopicPartition> findPartitionsWithLeader(List<Move> moves) {
     Set<TopicPartition> ids = moves.stream().map(Move::id).collect(Collectors.toSet());
     Map<TopicPartition, Assignment> now = awaitAssignments(ids);
     moves.stream().map(Move::id).filter(id -> !now.containsKey(id)).forEach(unknown::add);
@@ -170,9 +170,9 @@ final class BalanceExecution {
    */
   private Map<TopicPartition, Assignment> awaitAssignments(Set<TopicPartition> ids) {
     Map<TopicPartition, Assignment> found = new HashMap<>();
-    for (int looks = 0; looks <= LAGGING_LOOKS && found.size() < ids.size(); looks++) {
-      if (looks > 0) {
-        cluster.pause();
+    for (int polls = 0; polls <= METADATA_LAG_POLLS && found.size() < ids.size(); polls++) {
+      if (polls > 0) {
+        cluster.sleepBetweenPolls();
       }
       found.putAll(cluster.assignments(ids));
     }
@@ -186,7 +186,7 @@ final class BalanceExecution {
     moves.forEach(move -> targets.put(move.id(), move.to()));
     cluster.move(targets);
     incomplete.putAll(targets);
-    awaitEnd(copies, of);
+    awaitReassignments(copies, of);
     targets.keySet().removeAll(incomplete.keySet());
     if (!targets.isEmpty()) {
       electPreferred(targets.keySet());
@@ -197,10 +197,10 @@ final class BalanceExecution {
     return new Throttle.Copying(move.id(), move.from(), move.added());
   }
 
-  private static Throttle.Copying copying(TopicPartition id, PartitionReassignment way) {
-    List<Integer> senders = new ArrayList<>(way.replicas());
-    senders.removeAll(way.addingReplicas());
-    return new Throttle.Copying(id, senders, way.addingReplicas());
+  private static Throttle.Copying copying(TopicPartition id, PartitionReassignment reassignment) {
+    List<Integer> senders = new ArrayList<>(reassignment.replicas());
+    senders.removeAll(reassignment.addingReplicas());
+    return new Throttle.Copying(id, senders, reassignment.addingReplicas());
   }
 
   /**
@@ -208,13 +208,13 @@ final class BalanceExecution {
    * reassignment also disappears from the controller's list, so completion is checked against the
    * partition's replicas.
    */
-  private void awaitEnd(List<Throttle.Copying> copies, int of) {
+  private void awaitReassignments(List<Throttle.Copying> copies, int of) {
     List<Throttle.Copying> waiting = new ArrayList<>(copies);
     Map<TopicPartition, Integer> looksSinceEnd = new HashMap<>();
     for (int look = 1; !waiting.isEmpty(); look++) {
       Set<TopicPartition> ended = new HashSet<>();
       waiting.forEach(copying -> ended.add(copying.id()));
-      ended.removeAll(cluster.moving(ended).keySet());
+      ended.removeAll(cluster.ongoingReassignments(ended).keySet());
       Map<TopicPartition, Assignment> now = awaitAssignments(ended);
       for (Throttle.Copying copying :
           waiting.stream().filter(it -> ended.contains(it.id())).toList()) {
@@ -225,15 +225,15 @@ final class BalanceExecution {
           done++;
           String outcome = its == null ? "does not exist any more" : "is reassigned";
           progress.accept("%s %s (%s of %s)".formatted(copying.id(), outcome, done, of));
-        } else if (looksSinceEnd.merge(copying.id(), 1, Integer::sum) > LAGGING_LOOKS) {
+        } else if (looksSinceEnd.merge(copying.id(), 1, Integer::sum) > METADATA_LAG_POLLS) {
           waiting.remove(copying);
         }
       }
       if (!waiting.isEmpty()) {
-        if (look % LOOKS == 0) {
-          tellCopied(waiting);
+        if (look % POLLS_PER_PROGRESS_LINE == 0) {
+          reportCopiedBytes(waiting);
         }
-        cluster.pause();
+        cluster.sleepBetweenPolls();
       }
     }
   }
@@ -251,7 +251,7 @@ final class BalanceExecution {
    * Prints a progress line with the bytes copied so far. The size of a partition's largest replica
    * estimates the final size of a new replica.
    */
-  private void tellCopied(List<Throttle.Copying> waiting) {
+  private void reportCopiedBytes(List<Throttle.Copying> waiting) {
     Set<Integer> nodes = new TreeSet<>();
     waiting.forEach(copying -> nodes.addAll(copying.brokers()));
     try {

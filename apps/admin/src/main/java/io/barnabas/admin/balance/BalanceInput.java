@@ -62,7 +62,7 @@ record BalanceInput(
             : Map.of();
     Optional<BalancerView> balancer = BalancerView.readAll(reports);
     Map<TopicPartition, PartitionReassignment> moving = new HashMap<>();
-    balancer.ifPresent(view -> view.moves().forEach(move -> moving.put(move.id(), way(move))));
+    balancer.ifPresent(view -> view.moves().forEach(move -> moving.put(move.id(), toReassignment(move))));
     moving.putAll(Blocking.await(admin.listPartitionReassignments().reassignments()));
 
     List<BalancePlan.Partition> partitions = new ArrayList<>();
@@ -73,7 +73,7 @@ record BalanceInput(
             partition(id, partition, sizes.getOrDefault(id, 0L), moving).withCopyBytes(copyBytes));
       }
     }
-    Set<Integer> closed = closed(directories, balancer);
+    Set<Integer> closed = brokersClosedToNewReplicas(directories, balancer);
     return new BalanceInput(
         nodes.stream().map(node -> broker(node, loads, closed)).toList(), partitions, moving);
   }
@@ -119,7 +119,7 @@ record BalanceInput(
                 Math::max));
   }
 
-  private static PartitionReassignment way(BalancerView.Move move) {
+  private static PartitionReassignment toReassignment(BalancerView.Move move) {
     List<Integer> removing = move.from().stream().filter(id -> !move.to().contains(id)).toList();
     return new PartitionReassignment(
         Stream.concat(move.to().stream(), removing.stream()).toList(),
@@ -131,7 +131,7 @@ record BalanceInput(
    * Returns the brokers that must get no new replicas: all their data directories are failed or
    * cordoned, or they are in maintenance or being removed.
    */
-  private static Set<Integer> closed(
+  private static Set<Integer> brokersClosedToNewReplicas(
       Map<Integer, Map<String, LogDirDescription>> directories, Optional<BalancerView> balancer) {
     Set<Integer> closed = new HashSet<>();
     directories.forEach((id, its) -> {
@@ -170,7 +170,7 @@ record BalanceInput(
       return BalancePlan.Partition.settled(id, replicas, sizeBytes)
           .fixed(!Topics.hasLeader(partition));
     }
-    List<Integer> target = BalanceExecution.target(way);
+    List<Integer> target = BalanceExecution.targetReplicas(way);
     return new BalancePlan.Partition(
         id,
         target,

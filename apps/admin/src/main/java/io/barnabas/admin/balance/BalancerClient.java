@@ -12,14 +12,14 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The requests that hand moves to the active controller and follow them. */
 interface BalancerClient {
-  /** The duration of one {@link #pause} between two polls, in milliseconds. */
+  /** The duration of one {@link #sleepBetweenPolls} between two polls, in milliseconds. */
   long PAUSE_MS = 250;
 
   /**
    * The state of the balancer and of the watched partitions, both from the same version of the
    * metadata. @param watched the state of each requested partition; deleted partitions are absent
    */
-  record Look(BalancerView balancer, Map<TopicPartition, Watched> watched) {}
+  record PolledState(BalancerView balancer, Map<TopicPartition, Watched> watched) {}
 
   /**
    * Submits moves to the active controller's queue. Returns the partitions whose moves were refused
@@ -31,7 +31,7 @@ interface BalancerClient {
    * Reads the state of the balancer and of these partitions. Returns empty if no broker responds,
    * or if the responses have older metadata than an earlier call saw.
    */
-  Optional<Look> look(List<TopicPartition> partitions);
+  Optional<PolledState> pollState(List<TopicPartition> partitions);
 
-  void pause();
+  void sleepBetweenPolls();
 }

@@ -28,7 +28,7 @@ public record BalancerControl(Reports reports) {
     return change(new BalancerRequest.Cancel(), view -> view.isPaused() && view.queued() == 0);
   }
 
-  public BalancerView maintenance(int node, boolean isOn) {
+  public BalancerView setMaintenance(int node, boolean isOn) {
     String unknown = "The cluster has no broker %s, and no such controller.".formatted(node);
     if (node < 0) {
       throw new AdminException(unknown);

@@ -38,12 +38,12 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
    */
   public static BrokerDrain run(MoveExecutor executor, List<Integer> ids) {
     Admin admin = executor.admin();
-    BalanceInput before = executor.input();
+    BalanceInput before = executor.readBalanceInput();
     ids.forEach(id -> requireSpareBrokers(before, id, ids));
     ids.forEach(id -> cordon(admin, id));
     int moved = 0;
     for (int id : ids) {
-      moved += empty(executor, executor.input(), id, ids);
+      moved += moveReplicasOff(executor, executor.readBalanceInput(), id, ids);
     }
     ids.forEach(id -> requireNoHiddenReplicas(executor, id));
     return new BrokerDrain(ids, moved);
@@ -62,7 +62,7 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
    * broker is not running.
    */
   static void cordon(Admin admin, int id) {
-    if (Brokers.runs(admin, id)) {
+    if (Brokers.isRunning(admin, id)) {
       ResourceSettings.ofNode(admin, ConfigResource.Type.BROKER, id)
           .alter(admin, Map.of(UnregisterBroker.CORDONED_LOG_DIRS, "*"), List.of());
     }
@@ -73,13 +73,13 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
    * two numbers may come from different brokers, so a difference counts only if it lasts.
    */
   static void requireNoHiddenReplicas(MoveExecutor executor, int id) {
-    long hidden = assigned(executor.reports(), id);
+    long hidden = assignedReplicaCount(executor.reports(), id);
     for (long waitedMs = 0; hidden > 0; waitedMs += PAUSE_MS) {
       if (waitedMs > Brokers.METADATA_LAG_MS) {
-        throw new AdminException(hiddenReplicas(id, hidden));
+        throw new AdminException(hiddenReplicasMessage(id, hidden));
       }
       Blocking.sleep(PAUSE_MS);
-      hidden = assigned(executor.reports(), id) - executor.input().replicasOn(id);
+      hidden = assignedReplicaCount(executor.reports(), id) - executor.readBalanceInput().replicasOn(id);
     }
   }
 
@@ -87,7 +87,7 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
    * Returns how many replicas the newest metadata assigns to a broker, including those of topics
    * that the ACLs hide from the user. Returns 0 for Apache Kafka, which has no such report.
    */
-  private static long assigned(Reports reports, int id) {
+  private static long assignedReplicaCount(Reports reports, int id) {
     Responses<NodeReport> responses = reports.askAll(new NodeQuery());
     if (responses.byNode().isEmpty()
         && responses.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
@@ -100,7 +100,7 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
         .sum();
   }
 
-  private static String hiddenReplicas(int id, long count) {
+  private static String hiddenReplicasMessage(int id, long count) {
     return ("Node %s has %s of topics that you may not describe. Run the command as a user with"
             + " Describe on all topics.")
         .formatted(id, Amounts.count(count, "replica"));
@@ -111,7 +111,7 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
    *
    * @return how many partitions the first plan had
    */
-  static int empty(MoveExecutor executor, BalanceInput input, int id, List<Integer> leaving) {
+  static int moveReplicasOff(MoveExecutor executor, BalanceInput input, int id, List<Integer> leaving) {
     Function<BalanceInput, List<Move>> planner = planner(id, leaving);
     List<Move> moves = planner.apply(input);
     executor
@@ -129,7 +129,7 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
   }
 
   private static Function<BalanceInput, List<Move>> planner(int id, List<Integer> leaving) {
-    return now -> new ReplicaPlan(now.brokers(), now.partitions()).without(id, leaving);
+    return now -> new ReplicaPlan(now.brokers(), now.partitions()).movesToEmptyBroker(id, leaving);
   }
 
   /**
@@ -141,11 +141,11 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
     List<String> reasons = new ArrayList<>();
     for (int id : ids) {
       long replicas = input.replicasOn(id);
-      long assigned = assigned(reports, id);
+      long assigned = assignedReplicaCount(reports, id);
       if (replicas > 0) {
         reasons.add("Node %s has %s.".formatted(id, Amounts.count(replicas, "replica")));
       } else if (assigned > 0) {
-        reasons.add(hiddenReplicas(id, assigned));
+        reasons.add(hiddenReplicasMessage(id, assigned));
       } else if (running.getOrDefault(id, Map.of()).values().stream()
           .anyMatch(each -> each.error() == null && !each.isCordoned())) {
         reasons.add("Node %s is not cordoned, so it may get new replicas.".formatted(id));

@@ -23,7 +23,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
    * The number of polls for which a broker's stale metadata may still show a replica that has moved
    * away.
    */
-  private static final long LAGGING_LOOKS = Brokers.METADATA_LAG_MS / PAUSE_MS;
+  private static final long METADATA_LAG_POLLS = Brokers.METADATA_LAG_MS / PAUSE_MS;
 
   /**
    * Cordons a broker, moves its replicas away, removes it from the voters, waits until it is
@@ -35,7 +35,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
     Admin admin = executor.admin();
     Consumer<String> progress = executor.progress();
     boolean wasRegistered = Brokers.find(admin, id).isPresent();
-    BalanceInput input = executor.input();
+    BalanceInput input = executor.readBalanceInput();
     // Partitions stay assigned to a broker that was unregistered.
     if (!wasRegistered && input.replicasOn(id) == 0) {
       throw new AdminException("The cluster has no broker %s.".formatted(id));
@@ -48,17 +48,17 @@ public record BrokerRemoval(int node, int movedPartitions) {
           "Node %s may get new replicas meanwhile: a cordon needs AlterConfigs on the cluster."
               .formatted(id));
     }
-    int moved = BrokerDrain.empty(executor, input, id, leaving);
+    int moved = BrokerDrain.moveReplicasOff(executor, input, id, leaving);
     moved += moveNewReplicas(executor, id, leaving);
     if (Voters.remove(admin, id).isChanged()) {
       progress.accept("Node %s is not a voter any more.".formatted(id));
-      progress.accept(Voters.tolerance(Voters.countWithout(admin, id)));
+      progress.accept(Voters.describeFaultTolerance(Voters.countWithout(admin, id)));
     }
     // The operator may start the broker again, so that a late replica can be copied from it.
     do {
       awaitStop(admin, id, progress);
       moved += moveNewReplicas(executor, id, leaving);
-    } while (Brokers.runs(admin, id));
+    } while (Brokers.isRunning(admin, id));
     if (wasRegistered || Brokers.find(admin, id).isPresent()) {
       Blocking.await(admin.unregisterBroker(id).all());
     }
@@ -66,9 +66,9 @@ public record BrokerRemoval(int node, int movedPartitions) {
   }
 
   private static void awaitStop(Admin admin, int id, Consumer<String> progress) {
-    if (Brokers.runs(admin, id)) {
+    if (Brokers.isRunning(admin, id)) {
       progress.accept("Stop node %s now. This command waits for that.".formatted(id));
-      while (Brokers.runs(admin, id)) {
+      while (Brokers.isRunning(admin, id)) {
         Blocking.sleep(PAUSE_MS);
       }
     }
@@ -81,12 +81,12 @@ public record BrokerRemoval(int node, int movedPartitions) {
   private static int moveNewReplicas(MoveExecutor executor, int id, List<Integer> leaving) {
     int moved = 0;
     for (int rounds = 0; keepsReplicas(executor.admin(), id); rounds++) {
-      if (rounds == QueuedExecution.MOST_ROUNDS) {
+      if (rounds == QueuedExecution.MAX_ROUNDS) {
         throw new AdminException(
             "Node %s keeps getting new replicas. While it runs, use 'barnabas cluster drain %s'."
                 .formatted(id, id));
       }
-      moved += BrokerDrain.empty(executor, executor.input(), id, leaving);
+      moved += BrokerDrain.moveReplicasOff(executor, executor.readBalanceInput(), id, leaving);
     }
     BrokerDrain.requireNoHiddenReplicas(executor, id);
     return moved;
@@ -99,7 +99,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
    */
   private static boolean keepsReplicas(Admin admin, int id) {
     Set<TopicPartition> kept = new HashSet<>();
-    for (int looks = 0; looks < LAGGING_LOOKS; looks++) {
+    for (int looks = 0; looks < METADATA_LAG_POLLS; looks++) {
       for (TopicDescription topic : Topics.describeAll(admin)) {
         for (TopicPartitionInfo each : topic.partitions()) {
           TopicPartition partition = new TopicPartition(topic.name(), each.partition());
@@ -120,16 +120,16 @@ public record BrokerRemoval(int node, int movedPartitions) {
 
   /** Unregisters a node that is gone for good, without copying its replicas. */
   public static void unregister(Admin admin, int id) {
-    if (Brokers.runs(admin, id)) {
+    if (Brokers.isRunning(admin, id)) {
       throw new AdminException(
           "Node %s runs. Remove it with 'barnabas cluster remove-broker %s'.".formatted(id, id));
     }
-    if (Voters.has(admin, id)) {
+    if (Voters.isVoter(admin, id)) {
       throw new AdminException(
           "Node %s is a voter. First run 'barnabas cluster remove-controller %s'."
               .formatted(id, id));
     }
-    if (Brokers.find(admin, id).isEmpty() && Voters.observes(admin, id)) {
+    if (Brokers.find(admin, id).isEmpty() && Voters.isRunningObserver(admin, id)) {
       throw new AdminException(
           "Node %s runs, and would register again. Stop it first.".formatted(id));
     }

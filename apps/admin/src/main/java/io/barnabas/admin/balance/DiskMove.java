@@ -24,14 +24,14 @@ import org.apache.kafka.common.TopicPartitionReplica;
 public record DiskMove(int node, String target, Optional<String> source, List<String> choices) {
   public int start(Admin admin) {
     Map<TopicPartitionReplica, String> moves = new HashMap<>();
-    for (TopicPartition id : chosen(admin)) {
+    for (TopicPartition id : partitionsToMove(admin)) {
       moves.put(new TopicPartitionReplica(id.topic(), id.partition(), node), target);
     }
     Blocking.await(admin.alterReplicaLogDirs(moves).all());
     return moves.size();
   }
 
-  private List<TopicPartition> chosen(Admin admin) {
+  private List<TopicPartition> partitionsToMove(Admin admin) {
     Brokers.requireRunning(admin, node);
     Map<String, LogDirDescription> directories =
         new TreeMap<>(Blocking.await(admin.describeLogDirs(List.of(node)).descriptions(), node));

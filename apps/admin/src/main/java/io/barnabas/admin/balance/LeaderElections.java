@@ -52,20 +52,20 @@ public final class LeaderElections {
   public record Unclean(
       @Json.Inline TopicPartition id, boolean isElected, @Json.OmitEmpty OptionalInt leader) {}
 
-  public static Preferred preferred(Admin admin) {
+  public static Preferred electPreferred(Admin admin) {
     // Without a set of partitions, the request is for all.
     Map<TopicPartition, Optional<Throwable>> results =
         Blocking.await(admin.electLeaders(ElectionType.PREFERRED, null).partitions());
     Map<TopicPartition, Throwable> failures = failures(results);
     return new Preferred(
         results.values().stream().filter(Optional::isEmpty).count(),
-        failures.isEmpty() ? List.of() : explain(admin, failures));
+        failures.isEmpty() ? List.of() : describeRefusals(admin, failures));
   }
 
   /**
    * Returns what an unclean election would do now in each partition, sorted by topic and partition,
    * without electing. @throws RuntimeException if no broker gives a preview, as with Apache Kafka
-   * and earlier releases; see {@link Responses#orThrow}
+   * and earlier releases; see {@link Responses#firstOrThrow}
    */
   public static List<ElectionPreviewReport.Partition> previewUnclean(
       Reports reports, Set<TopicPartition> partitions) {
@@ -74,7 +74,7 @@ public final class LeaderElections {
     while (previews.size() < all.size()) {
       int end = Math.min(all.size(), previews.size() + ElectionPreviewQuery.MAX_PARTITIONS);
       var query = new ElectionPreviewQuery(all.subList(previews.size(), end));
-      if (!previews.addAll(reports.askAny(query).orThrow().partitions())) {
+      if (!previews.addAll(reports.askAny(query).firstOrThrow().partitions())) {
         throw new AdminException("The broker has sent an empty preview.");
       }
     }
@@ -86,7 +86,7 @@ public final class LeaderElections {
    * @param done receives the outcome of each partition that has a leader afterwards @throws
    * AdminException at the end, with a line for each partition whose election failed
    */
-  public static void unclean(
+  public static void electUnclean(
       Admin admin, Reports reports, Set<TopicPartition> partitions, Consumer<Unclean> done) {
     Map<TopicPartition, Optional<Throwable>> results = new TreeMap<>(PartitionOffsets.ORDER);
     results.putAll(
@@ -152,7 +152,7 @@ public final class LeaderElections {
    * Describes why each preferred election failed. The preferred leaders are looked up, because the
    * election's response does not name them.
    */
-  private static List<Refusal> explain(Admin admin, Map<TopicPartition, Throwable> failures) {
+  private static List<Refusal> describeRefusals(Admin admin, Map<TopicPartition, Throwable> failures) {
     List<String> names = failures.keySet().stream().map(TopicPartition::topic).distinct().toList();
     Map<String, KafkaFuture<TopicDescription>> topics =
         admin.describeTopics(names).topicNameValues();
@@ -162,7 +162,7 @@ public final class LeaderElections {
       Refusal plain = new Refusal(id, ErrorMessages.of(reason), OptionalInt.empty());
       refusals.add(
           reason instanceof PreferredLeaderNotAvailableException
-              ? withNode(id, Objects.requireNonNull(topics.get(id.topic())), running).orElse(plain)
+              ? refusalNamingPreferredLeader(id, Objects.requireNonNull(topics.get(id.topic())), running).orElse(plain)
               : plain);
     });
     return refusals;
@@ -172,7 +172,7 @@ public final class LeaderElections {
    * Returns a refusal that names the partition's preferred leader and its state, or empty if the
    * partition cannot be described. It does not throw, because the election has already taken place.
    */
-  private static Optional<Refusal> withNode(
+  private static Optional<Refusal> refusalNamingPreferredLeader(
       TopicPartition id,
       KafkaFuture<TopicDescription> topic,
       KafkaFuture<Collection<Node>> running) {
@@ -181,14 +181,14 @@ public final class LeaderElections {
       return Blocking.await(topic).partitions().stream()
           .filter(each -> each.partition() == id.partition())
           .findFirst()
-          .map(partition -> withNode(id, partition, nodes));
+          .map(partition -> refusalNamingPreferredLeader(id, partition, nodes));
     } catch (ApiException e) {
       // The topic is deleted, this user may not describe it, or the cluster no longer responds.
       return Optional.empty();
     }
   }
 
-  private static Refusal withNode(
+  private static Refusal refusalNamingPreferredLeader(
       TopicPartition id, TopicPartitionInfo partition, Collection<Node> running) {
     int preferred = partition.replicas().getFirst().id();
     String state;

@@ -43,7 +43,7 @@ public record MoveExecutor(
    */
   public record Round(List<Move> moves, Map<TopicPartition, PartitionReassignment> underWay) {}
 
-  BalanceInput input() {
+  BalanceInput readBalanceInput() {
     return BalanceInput.read(admin, reports);
   }
 
@@ -60,7 +60,7 @@ public record MoveExecutor(
             task,
             first,
             () -> {
-              BalanceInput input = input();
+              BalanceInput input = readBalanceInput();
               return new Round(task.planner().apply(input), input.moving());
             });
   }

@@ -27,7 +27,7 @@ final class PartitionTraffic {
   private static final int WINDOW_SECONDS = 300;
 
   /** A topic with less traffic than this, in and out together, is treated as idle. */
-  private static final double LEAST_BYTES_PER_SECOND = 256 << 10;
+  private static final double MIN_BYTES_PER_SECOND = 256 << 10;
 
   private PartitionTraffic() {}
 
@@ -76,7 +76,7 @@ final class PartitionTraffic {
         if (response.first().isEmpty()) {
           return Map.of();
         }
-        TopicsReport page = response.orThrow();
+        TopicsReport page = response.firstOrThrow();
         page.topics().forEach(topic -> rates.merge(topic.topic(), topic.rates(), Rates::plus));
         if (page.omitted() == 0) {
           break;
@@ -87,7 +87,7 @@ final class PartitionTraffic {
     Map<String, Double> perRecord = new HashMap<>();
     rates.forEach((topic, rate) -> {
       double bytes = rate.bytesInPerSecond() + rate.bytesOutPerSecond();
-      if (bytes >= LEAST_BYTES_PER_SECOND && rate.recordsInPerSecond() > 0) {
+      if (bytes >= MIN_BYTES_PER_SECOND && rate.recordsInPerSecond() > 0) {
         perRecord.put(topic, bytes / rate.recordsInPerSecond());
       }
     });

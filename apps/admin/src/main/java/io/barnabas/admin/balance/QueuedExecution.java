@@ -1,7 +1,7 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.balance.BalancerClient.Look;
+import io.barnabas.admin.balance.BalancerClient.PolledState;
 import io.barnabas.admin.balance.MoveExecutor.Round;
 import io.barnabas.admin.balance.MoveExecutor.Task;
 import io.barnabas.admin.client.Brokers;
@@ -27,22 +27,22 @@ import org.apache.kafka.common.TopicPartition;
  * this process ends. For one use by one thread.
  */
 final class QueuedExecution {
-  static final int MOST_ROUNDS = 5;
+  static final int MAX_ROUNDS = 5;
 
   /**
    * The number of polls (one minute) for which a stalled balancer, or no response from any broker,
    * is tolerated. A restart takes less time.
    */
-  static final long PATIENT_LOOKS = 60_000 / BalancerClient.PAUSE_MS;
+  static final long MAX_STALLED_POLLS = 60_000 / BalancerClient.PAUSE_MS;
 
   /**
    * The number of polls for which the brokers' metadata may still lack a move that the controller
    * has queued.
    */
-  private static final long LAGGING_LOOKS = Brokers.METADATA_LAG_MS / BalancerClient.PAUSE_MS;
+  private static final long METADATA_LAG_POLLS = Brokers.METADATA_LAG_MS / BalancerClient.PAUSE_MS;
 
   /** The number of polls between two progress lines about the remaining bytes. */
-  private static final int LOOKS_PER_LINE = 8;
+  private static final int POLLS_PER_PROGRESS_LINE = 8;
 
   private final BalancerClient balancer;
   private final Consumer<String> progress;
@@ -56,7 +56,7 @@ final class QueuedExecution {
   private long beganMs;
   private int done;
   private boolean isPlanOutdated;
-  private int stalledLooks;
+  private int stalledPolls;
 
   QueuedExecution(BalancerClient balancer, Consumer<String> progress) {
     this.balancer = balancer;
@@ -71,14 +71,14 @@ final class QueuedExecution {
   void run(Task task, Round first, Supplier<Round> planAgain) {
     Round round = first;
     for (int rounds = 1; ; rounds++) {
-      begin(task, round);
-      watch();
+      queueMoves(task, round);
+      awaitMoves();
       if (!isPlanOutdated) {
         return;
-      } else if (rounds == MOST_ROUNDS) {
+      } else if (rounds == MAX_ROUNDS) {
         throw new AdminException(
             "The controller has dropped moves of %s plans in a row. See 'barnabas explain cluster'."
-                .formatted(MOST_ROUNDS));
+                .formatted(MAX_ROUNDS));
       }
       progress.accept("The cluster has changed since the plan was made. Planning again.");
       round = planAgain.get();
@@ -89,24 +89,24 @@ final class QueuedExecution {
    * Queues the moves of one plan at the controller. A partition that is already moving keeps that
    * move, and gets its new move with the next plan.
    */
-  private void begin(Task task, Round round) {
+  private void queueMoves(Task task, Round round) {
     round
         .underWay()
         .forEach((id, way) -> {
           if (task.concerns().test(id, way)) {
-            awaited.put(id, BalanceExecution.target(way));
+            awaited.put(id, BalanceExecution.targetReplicas(way));
           }
         });
     List<Move> moves = round.moves().stream().filter(it -> !awaited.containsKey(it.id())).toList();
     isPlanOutdated = moves.size() < round.moves().size();
-    BalancerView before = look(List.of()).balancer();
+    BalancerView before = pollUntilResponse(List.of()).balancer();
     beganMs = before.timeMs();
     if (moves.isEmpty()) {
       return;
     } else if (before.isPaused()) {
       throw new AdminException(
           "The balancer is paused, so no move was queued. "
-              + BalancerText.sentence(BalancerText.resume()));
+              + BalancerText.sentence(BalancerText.resumeStep()));
     }
     Set<TopicPartition> refused = balancer.queue(task.cause(), moves);
     isPlanOutdated |= !refused.isEmpty();
@@ -121,45 +121,45 @@ final class QueuedExecution {
             .formatted(Amounts.countIs(unseen.size(), "move")));
   }
 
-  private void watch() {
+  private void awaitMoves() {
     for (int looks = 1; !awaited.isEmpty(); looks++) {
       List<TopicPartition> next =
           awaited.keySet().stream().limit(BalancerQuery.MAX_WATCHED).toList();
-      Look look = look(next);
+      PolledState look = pollUntilResponse(next);
       for (TopicPartition id : next) {
-        follow(id, Optional.ofNullable(look.watched().get(id)), looks <= LAGGING_LOOKS);
+        updateMoveState(id, Optional.ofNullable(look.watched().get(id)), looks <= METADATA_LAG_POLLS);
       }
       if (next.stream().anyMatch(awaited::containsKey)) {
         requireProgress(look.balancer());
-        if (looks % LOOKS_PER_LINE == 0 && stalledLooks == 0) {
+        if (looks % POLLS_PER_PROGRESS_LINE == 0 && stalledPolls == 0) {
           progress.accept(
               BalancerText.progress(look.balancer())
                   .orElse(Amounts.countIs(awaited.size(), "partition") + " being reassigned."));
         }
-        balancer.pause();
+        balancer.sleepBetweenPolls();
       }
     }
   }
 
-  private Look look(List<TopicPartition> partitions) {
-    for (int looks = 0; looks < PATIENT_LOOKS; looks++) {
-      Optional<Look> look = balancer.look(partitions);
+  private PolledState pollUntilResponse(List<TopicPartition> partitions) {
+    for (int looks = 0; looks < MAX_STALLED_POLLS; looks++) {
+      Optional<PolledState> look = balancer.pollState(partitions);
       if (look.isPresent()) {
         return look.get();
       }
-      balancer.pause();
+      balancer.sleepBetweenPolls();
     }
     throw new AdminException("No broker responds. Queued moves go on when the cluster is back.");
   }
 
-  private void follow(TopicPartition id, Optional<Watched> now, boolean mayLag) {
+  private void updateMoveState(TopicPartition id, Optional<Watched> now, boolean mayLag) {
     if (now.filter(Watched::isMoving).isPresent()) {
       unseen.remove(id);
     } else if (now.isEmpty()) {
-      forget(id);
+      stopAwaiting(id);
       progress.accept("%s does not exist any more.".formatted(id));
     } else if (now.get().replicas().equals(awaited.get(id))) {
-      forget(id);
+      stopAwaiting(id);
       done++;
       progress.accept("%s is reassigned (%s of %s)".formatted(id, done, done + awaited.size()));
     } else if (now.get().overruledMs().orElse(Long.MIN_VALUE) >= beganMs) {
@@ -167,12 +167,12 @@ final class QueuedExecution {
           "An operator cancelled or replaced the move of %s. See 'barnabas cluster moves'."
               .formatted(id));
     } else if (!mayLag || !unseen.contains(id)) {
-      forget(id);
+      stopAwaiting(id);
       isPlanOutdated = true;
     }
   }
 
-  private void forget(TopicPartition id) {
+  private void stopAwaiting(TopicPartition id) {
     awaited.remove(id);
     unseen.remove(id);
   }
@@ -187,17 +187,17 @@ final class QueuedExecution {
           "The balancer is paused, with %s queued. %s"
               .formatted(
                   Amounts.count(view.queued(), "move"),
-                  BalancerText.sentence(BalancerText.resume())));
+                  BalancerText.sentence(BalancerText.resumeStep())));
     }
     Optional<Reason> stall = BalancerText.stall(view).filter(_ -> view.hasMoves());
-    stalledLooks = stall.isPresent() ? stalledLooks + 1 : 0;
-    if (stalledLooks == LOOKS_PER_LINE) {
-      progress.accept(BalancerText.stalled(stall.orElseThrow()));
-    } else if (stalledLooks > PATIENT_LOOKS) {
+    stalledPolls = stall.isPresent() ? stalledPolls + 1 : 0;
+    if (stalledPolls == POLLS_PER_PROGRESS_LINE) {
+      progress.accept(BalancerText.describeStall(stall.orElseThrow()));
+    } else if (stalledPolls > MAX_STALLED_POLLS) {
       throw new AdminException(
           "%s The moves stay queued. %s"
               .formatted(
-                  BalancerText.stalled(stall.orElseThrow()),
+                  BalancerText.describeStall(stall.orElseThrow()),
                   BalancerText.sentence(BalancerText.remedy(stall.orElseThrow()))));
     }
   }

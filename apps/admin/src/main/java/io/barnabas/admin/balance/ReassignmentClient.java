@@ -25,7 +25,7 @@ interface ReassignmentClient {
   void move(Map<TopicPartition, List<Integer>> targets);
 
   /** The moves of these partitions that are still under way. */
-  Map<TopicPartition, PartitionReassignment> moving(Set<TopicPartition> of);
+  Map<TopicPartition, PartitionReassignment> ongoingReassignments(Set<TopicPartition> of);
 
   /** Elects the preferred leaders. Returns the reason for each partition whose election failed. */
   Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of);
@@ -41,5 +41,5 @@ interface ReassignmentClient {
   /** The bytes of each partition on each node. Leaves out nodes that do not respond. */
   Map<Integer, Map<TopicPartition, Long>> sizes(Set<Integer> nodes);
 
-  void pause();
+  void sleepBetweenPolls();
 }

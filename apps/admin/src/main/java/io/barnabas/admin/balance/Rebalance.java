@@ -45,9 +45,9 @@ public record Rebalance(
    * Computes a balancing plan that moves at most {@code most} partitions, without changing the
    * cluster.
    */
-  public static Rebalance plan(MoveExecutor executor, int most) {
-    BalanceInput input = executor.input();
-    BalancePlan plan = plan(executor, input, most);
+  public static Rebalance plan(MoveExecutor executor, int maxPartitions) {
+    BalanceInput input = executor.readBalanceInput();
+    BalancePlan plan = plan(executor, input, maxPartitions);
     List<Load> nodes = new ArrayList<>();
     for (int i = 0; i < plan.before().size(); i++) {
       BalancePlan.Load before = plan.before().get(i);
@@ -69,12 +69,12 @@ public record Rebalance(
         false, plan.isWhole(), nodes, moves, new MoveExecutor.Round(plan.moves(), input.moving()));
   }
 
-  private static BalancePlan plan(MoveExecutor executor, BalanceInput input, int most) {
+  private static BalancePlan plan(MoveExecutor executor, BalanceInput input, int maxPartitions) {
     return BalancePlan.of(
         input.brokers(),
         input.withTraffic(executor.admin(), executor.reports()).partitions(),
         EnumSet.allOf(BalancePlan.Goal.class),
-        most);
+        maxPartitions);
   }
 
   /** Returns the number of moves that were already running or queued when the plan was made. */
@@ -86,11 +86,11 @@ public record Rebalance(
    * Executes the plan, and blocks until its moves have completed. If the moves must be planned
    * again, at most {@code most} partitions are chosen.
    */
-  public Rebalance execute(MoveExecutor executor, int most) {
+  public Rebalance execute(MoveExecutor executor, int maxPartitions) {
     executor.run(
         new MoveExecutor.Task(
             Cause.of(Cause.Type.BALANCE_REQUESTED),
-            input -> plan(executor, input, most).moves(),
+            input -> plan(executor, input, maxPartitions).moves(),
             (_, _) -> true),
         planned);
     executor

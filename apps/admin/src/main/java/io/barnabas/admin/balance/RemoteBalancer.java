@@ -1,7 +1,7 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
-import io.barnabas.admin.balance.BalancerClient.Look;
+import io.barnabas.admin.balance.BalancerClient.PolledState;
 import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
@@ -86,7 +86,7 @@ final class RemoteBalancer implements BalancerClient {
   }
 
   @Override
-  public Optional<Look> look(List<TopicPartition> partitions) {
+  public Optional<PolledState> pollState(List<TopicPartition> partitions) {
     Responses<BalancerReport> responses =
         reports.askAll(
             BalancerQuery.watching(
@@ -104,11 +104,11 @@ final class RemoteBalancer implements BalancerClient {
     seenVersion = newest.metadataVersion();
     Map<TopicPartition, BalancerReport.Watched> watched = new HashMap<>();
     newest.watched().forEach(it -> watched.put(new TopicPartition(it.topic(), it.partition()), it));
-    return BalancerView.of(responses.byNode()).map(view -> new Look(view, watched));
+    return BalancerView.of(responses.byNode()).map(view -> new PolledState(view, watched));
   }
 
   @Override
-  public void pause() {
+  public void sleepBetweenPolls() {
     Blocking.sleep(PAUSE_MS);
   }
 }

@@ -30,7 +30,7 @@ record ReplicaPlan(List<Broker> brokers, List<Partition> partitions) {
    * @param leaving this broker and others. A partition that moves leaves all of them at once
    * @throws AdminException if a partition has replicas on all brokers
    */
-  List<Move> without(int broker, List<Integer> leaving) {
+  List<Move> movesToEmptyBroker(int broker, List<Integer> leaving) {
     return moves(
         brokers.stream()
             .map(it -> leaving.contains(it.id()) ? it.with(Status.LEAVING) : it)
@@ -44,7 +44,7 @@ record ReplicaPlan(List<Broker> brokers, List<Partition> partitions) {
    *
    * @throws AdminException if there are too few brokers
    */
-  List<Move> withCount(String topic, int count) {
+  List<Move> movesToReplicationFactor(String topic, int count) {
     return moves(
         brokers,
         each -> each.fixed(!each.id().topic().equals(topic)).withReplicationFactor(count),

@@ -15,7 +15,7 @@ import org.apache.kafka.common.internals.Topic;
 /** A topic with its new replication factor. */
 public record ReplicationChange(String topic, int replicas, int changedPartitions) {
   /** What a restart of a broker would do to a topic with this many replicas; empty if nothing. */
-  public static Optional<String> risk(Admin admin, String name, int count) {
+  public static Optional<String> minIsrWarning(Admin admin, String name, int count) {
     return TopicConfigs.read(admin, List.of(name))
         .value(name, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
         .filter(minimum -> count <= Integer.parseInt(minimum))
@@ -33,12 +33,12 @@ public record ReplicationChange(String topic, int replicas, int changedPartition
 
   /** Adds or removes replicas, and waits until the new ones are in the ISR. */
   public static ReplicationChange run(MoveExecutor executor, String name, int count) {
-    BalanceInput input = executor.input();
+    BalanceInput input = executor.readBalanceInput();
     if (input.partitions().stream().noneMatch(each -> each.id().topic().equals(name))) {
       throw new AdminException("There is no topic %s.".formatted(name));
     }
     Function<BalanceInput, List<Move>> planner =
-        now -> new ReplicaPlan(now.brokers(), now.partitions()).withCount(name, count);
+        now -> new ReplicaPlan(now.brokers(), now.partitions()).movesToReplicationFactor(name, count);
     List<Move> moves = planner.apply(input);
     executor.run(
         new MoveExecutor.Task(

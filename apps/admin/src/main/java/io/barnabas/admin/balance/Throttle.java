@@ -73,7 +73,7 @@ final class Throttle {
                     append(RECEIVERS, its, Copying::receivers))));
     growing.forEach(copying -> topics.add(copying.id().topic()));
     for (int id : unfenced(growing.stream().flatMap(it -> it.brokers().stream()).toList())) {
-      changes.put(broker(id), limit());
+      changes.put(broker(id), setRateOps());
       brokers.add(id);
     }
     alter(changes);
@@ -85,7 +85,7 @@ final class Throttle {
         : cluster.unfencedBrokers().stream().filter(ids::contains).toList();
   }
 
-  private void remember(Copying copying) {
+  private void trackForRemoval(Copying copying) {
     topics.add(copying.id().topic());
     brokers.addAll(copying.brokers());
   }
@@ -103,7 +103,7 @@ final class Throttle {
     return op(setting, entries, AlterConfigOp.OpType.APPEND);
   }
 
-  private Collection<AlterConfigOp> limit() {
+  private Collection<AlterConfigOp> setRateOps() {
     return RATES.stream()
         .map(rate -> op(rate, Long.toString(bytesPerSecond), AlterConfigOp.OpType.SET))
         .toList();
@@ -116,16 +116,16 @@ final class Throttle {
    * @return the brokers whose rates could not be removed, because they are fenced
    */
   List<Integer> remove(Collection<Copying> ofOthers) {
-    ofOthers.forEach(this::remember);
+    ofOthers.forEach(this::trackForRemoval);
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-    topics.forEach(name -> changes.put(topic(name), deleted(List.of(SENDERS, RECEIVERS))));
+    topics.forEach(name -> changes.put(topic(name), deleteOps(List.of(SENDERS, RECEIVERS))));
     List<Integer> unfenced = unfenced(brokers);
-    unfenced.forEach(id -> changes.put(broker(id), deleted(RATES)));
+    unfenced.forEach(id -> changes.put(broker(id), deleteOps(RATES)));
     alter(changes);
     return brokers.stream().filter(id -> !unfenced.contains(id)).toList();
   }
 
-  private static Collection<AlterConfigOp> deleted(List<String> settings) {
+  private static Collection<AlterConfigOp> deleteOps(List<String> settings) {
     return settings.stream().map(name -> op(name, "", AlterConfigOp.OpType.DELETE)).toList();
   }
 

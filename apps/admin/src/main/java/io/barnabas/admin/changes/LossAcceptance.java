@@ -47,7 +47,7 @@ public final class LossAcceptance {
 
   /**
    * Asks the brokers for their record losses in these partitions, and changes nothing. @throws
-   * RuntimeException if no broker reports its losses; see {@link Responses#orThrow}
+   * RuntimeException if no broker reports its losses; see {@link Responses#firstOrThrow}
    */
   public static LossAcceptance preview(Reports reports, Collection<TopicPartition> partitions) {
     LossAcceptance acceptance = new LossAcceptance(reports);
@@ -67,7 +67,7 @@ public final class LossAcceptance {
         reports.brokers().stream().map(Node::id).filter(id -> !missing.containsKey(id)).toList();
     Responses<AcceptLossRequest.Response> responses =
         reports.ask(nodes, new AcceptLossRequest(topic, partitions, OptionalLong.empty()));
-    AcceptLossRequest.Response _ = responses.orThrow();
+    AcceptLossRequest.Response _ = responses.firstOrThrow();
     responses.missing().forEach(each -> missing.put(each.node(), each));
     responses
         .byNode()

@@ -57,7 +57,7 @@ public record QueueRedrive(
    * The clients, memory and time that one step of a redrive may use. @param properties the
    * producer's configuration @param isOver whether the step's time is up
    */
-  public record Means(
+  public record StepResources(
       Admin admin, Properties properties, long memoryBytes, BooleanSupplier isOver) {
     private int bufferBytes() {
       return Math.clamp(memoryBytes / BUFFERS, MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
@@ -70,7 +70,7 @@ public record QueueRedrive(
    * even if they could be forged
    */
   public static QueueRedrive plan(
-      Means means, String group, boolean compacted, List<String> trusted) {
+      StepResources means, String group, boolean compacted, List<String> trusted) {
     Uuid topicId = deadLetterTopic(means, group).topicId();
     Redriver.Part part = run(means, group, compacted, trusted, Optional.empty(), Optional.empty());
     long uncounted = part.left().stream().mapToLong(it -> it.until() - it.from()).sum();
@@ -83,7 +83,7 @@ public record QueueRedrive(
    * topic's ID has changed
    */
   public static QueueRedrive confirm(
-      Means means,
+      StepResources means,
       String group,
       boolean compacted,
       List<String> trusted,
@@ -100,12 +100,12 @@ public record QueueRedrive(
     }
   }
 
-  private static TopicDescription deadLetterTopic(Means means, String group) {
+  private static TopicDescription deadLetterTopic(StepResources means, String group) {
     return Topics.describe(means.admin(), DeadLetterTopic.require(means.admin(), group));
   }
 
   private static Redriver.Part run(
-      Means means,
+      StepResources means,
       String group,
       boolean compacted,
       List<String> trusted,
@@ -131,7 +131,7 @@ public record QueueRedrive(
    * Creates the producer for a redrive. It compresses, because a record may have fitted its topic's
    * size limit only in compressed form.
    */
-  private static Producer<byte[], byte[]> producer(Means means) {
+  private static Producer<byte[], byte[]> producer(StepResources means) {
     String maxBytes = Integer.toString(2 * means.bufferBytes());
     Properties all = new Properties();
     all.putAll(means.properties());

@@ -50,18 +50,18 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
       return List.of();
     }
     TopicContent content = TopicContent.read(admin, topic);
-    String all = Amounts.count(content.offsets(), "record");
+    String all = Amounts.count(content.offsetCount(), "record");
     List<String> losses = new ArrayList<>();
     if (maxAgeMs < before.maxAgeMs) {
       long older = content.offsetsOlderThan(admin, Math.max(0, Times.nowMs() - maxAgeMs));
       losses.add(
           "Records older than %s are deleted, in whole segments: now up to %s of %s."
-              .formatted(age(), Amounts.count(older), all));
+              .formatted(formatMaxAge(), Amounts.count(older), all));
     }
     if (maxBytes < before.maxBytes) {
       losses.add(
           "The oldest records of each partition are deleted down to %s, in whole segments%s."
-              .formatted(Amounts.bytes(maxBytes), surplus(content.bytes(admin, reports))));
+              .formatted(Amounts.bytes(maxBytes), describeExcessBytes(content.bytes(admin, reports))));
     }
     if (endsTiering) {
       losses.add(
@@ -85,13 +85,13 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
     return List.copyOf(losses);
   }
 
-  private String age() {
+  private String formatMaxAge() {
     return maxAgeMs < 1_000
         ? maxAgeMs + " ms"
         : Amounts.duration(maxAgeMs).replaceFirst(" 0 .$", "");
   }
 
-  private String surplus(Optional<Map<TopicPartition, Long>> bytes) {
+  private String describeExcessBytes(Optional<Map<TopicPartition, Long>> bytes) {
     return bytes
         .map(Map::values)
         .map(sizes ->

@@ -24,14 +24,14 @@ public final class SettingWarnings {
    */
   public static List<String> of(Map<String, String> written, int replicas) {
     List<String> warnings = new ArrayList<>(ResourceSettings.retentionWarnings(written));
-    new TreeMap<>(ResourceSettings.asWanted(written))
+    new TreeMap<>(ResourceSettings.convertUnits(written))
         .forEach((name, value) -> of(name, value.strip(), replicas).ifPresent(warnings::add));
     return warnings;
   }
 
   private static Optional<String> of(String name, String value, int replicas) {
     return switch (name) {
-      case "min.insync.replicas" -> ofMinIsr(Long.parseLong(value), replicas);
+      case "min.insync.replicas" -> minIsrWarning(Long.parseLong(value), replicas);
       case "max.message.bytes", "max.decompressed.message.bytes" ->
           below(value, TINY_BYTES)
               .map(Amounts::bytes)
@@ -66,7 +66,7 @@ public final class SettingWarnings {
     return Optional.of(Long.parseLong(value)).filter(number -> number < limit);
   }
 
-  private static Optional<String> ofMinIsr(long minIsr, int replicas) {
+  private static Optional<String> minIsrWarning(long minIsr, int replicas) {
     String stops = "Writes with acks=all fail as soon as one replica is down, also in a restart.";
     if (minIsr > replicas) {
       return Optional.of(

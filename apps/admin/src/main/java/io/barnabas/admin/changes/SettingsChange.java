@@ -44,7 +44,7 @@ public record SettingsChange(
     ResourceSettings.ofTopic(name).validate(admin, set, unset);
     Map<String, TopicSettingView> now = settings(admin, name);
     List<Change> changes = new ArrayList<>();
-    new TreeMap<>(ResourceSettings.asWanted(set))
+    new TreeMap<>(ResourceSettings.convertUnits(set))
         .forEach((key, it) -> changes.add(new Change(key, find(now, key).value(), it, false)));
     for (String key : unset) {
       changes.add(new Change(key, find(now, key).value(), find(now, key).inherited(), true));

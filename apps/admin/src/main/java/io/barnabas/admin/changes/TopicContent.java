@@ -49,7 +49,7 @@ record TopicContent(
    * Returns the number of offsets in the topic. It is an upper bound on the records, because of
    * compaction and transaction markers.
    */
-  long offsets() {
+  long offsetCount() {
     return offsetsBefore(Map.of());
   }
 

@@ -61,7 +61,7 @@ public record TopicDeletion(
    * topic is missing or internal
    */
   public static TopicDeletion plan(Admin admin, Reports reports, String name) {
-    TopicDescription topic = deletable(admin, name);
+    TopicDescription topic = describeDeletableTopic(admin, name);
     TopicContent content = TopicContent.read(admin, topic);
     ListGroupsResult listed = admin.listGroups(new ListGroupsOptions());
     List<GroupListing> all = List.copyOf(Blocking.await(listed.valid()));
@@ -77,7 +77,7 @@ public record TopicDeletion(
         name,
         topic.topicId(),
         topic.partitions().size(),
-        content.offsets(),
+        content.offsetCount(),
         content.unknownPartitions(),
         content
             .bytes(admin, reports)
@@ -139,7 +139,7 @@ public record TopicDeletion(
       Admin admin, String topic, List<GroupListing> groups, Set<String> readers) {
     List<String> ids =
         groups.stream().filter(TopicDeletion::isShare).map(GroupListing::groupId).toList();
-    Outcomes<ShareOffsets> offsets = ShareOffsets.ask(admin, ids);
+    Outcomes<ShareOffsets> offsets = ShareOffsets.readAsync(admin, ids);
     boolean isComplete = true;
     for (String id : ids) {
       try {
@@ -165,11 +165,11 @@ public record TopicDeletion(
    * deleted. @throws AdminException if the topic is missing, internal or recreated
    */
   public static void confirm(Admin admin, String name, Uuid id) {
-    Topics.requireSame(deletable(admin, name), id);
+    Topics.requireSame(describeDeletableTopic(admin, name), id);
     Blocking.await(admin.deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all());
   }
 
-  private static TopicDescription deletable(Admin admin, String name) {
+  private static TopicDescription describeDeletableTopic(Admin admin, String name) {
     TopicDescription topic = Topics.describe(admin, name);
     if (topic.isInternal()) {
       throw new AdminException(

@@ -33,7 +33,7 @@ public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partition
    */
   public static TopicTrim plan(
       Admin admin, String name, List<Integer> partitions, LogPosition before) {
-    TopicDescription topic = trimmable(admin, name);
+    TopicDescription topic = describeTrimmableTopic(admin, name);
     List<String> choices =
         partitions.isEmpty()
             ? List.of(name)
@@ -56,7 +56,7 @@ public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partition
     if (cuts.isEmpty() || cuts.stream().anyMatch(it -> it.then() < 0)) {
       throw new InvalidArgumentException("Confirm a trim with the partitions of its preview.");
     }
-    TopicDescription topic = trimmable(admin, name);
+    TopicDescription topic = describeTrimmableTopic(admin, name);
     Topics.requireSame(topic, id);
     var _ = new PartitionChoice(name, cuts.stream().map(Cut::partition).toList()).of(topic);
     List<OffsetTarget> targets =
@@ -68,7 +68,7 @@ public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partition
     var _ = new Trim(false, targets).execute(admin);
   }
 
-  private static TopicDescription trimmable(Admin admin, String name) {
+  private static TopicDescription describeTrimmableTopic(Admin admin, String name) {
     TopicDescription topic = Topics.describe(admin, name);
     if (topic.isInternal()) {
       throw new AdminException(

@@ -36,7 +36,7 @@ public final class Brokers {
   }
 
   /** Whether the broker is registered and not fenced. */
-  public static boolean runs(Admin admin, int id) {
+  public static boolean isRunning(Admin admin, int id) {
     return find(admin, id).filter(each -> !each.isFenced()).isPresent();
   }
 

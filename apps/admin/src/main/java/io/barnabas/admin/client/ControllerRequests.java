@@ -30,9 +30,9 @@ public record ControllerRequests(Reports reports) {
    * How long a request is retried, or its effect awaited. It is long enough for the election of a
    * new active controller.
    */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long RETRY_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  private static final Set<Errors> PASSING =
+  private static final Set<Errors> RETRIABLE_ERRORS =
       EnumSet.of(Errors.NOT_CONTROLLER, Errors.REQUEST_TIMED_OUT);
 
   /**
@@ -43,14 +43,14 @@ public record ControllerRequests(Reports reports) {
       AlterPartitionReassignmentsRequestData request) {
     var builder =
         new AlterPartitionReassignmentsRequest.Builder(request.setTimeoutMs(DECISION_LIMIT_MS));
-    for (long began = Times.nanos(); Times.nanos() - began < PATIENCE_NANOS; ) {
+    for (long began = Times.nanos(); Times.nanos() - began < RETRY_LIMIT_NANOS; ) {
       Responses<BalancerReport> any = reports.askAny(BalancerQuery.page(0, 0));
       Optional<AlterPartitionReassignmentsResponseData> decided =
           any.byNode().keySet().stream()
               .findFirst()
               .flatMap(node -> reports.request(node, builder, RESPONSE_LIMIT_MS))
               .map(response -> ((AlterPartitionReassignmentsResponse) response).data())
-              .filter(response -> !PASSING.contains(Errors.forCode(response.errorCode())));
+              .filter(response -> !RETRIABLE_ERRORS.contains(Errors.forCode(response.errorCode())));
       if (decided.isPresent()) {
         Errors error = Errors.forCode(decided.get().errorCode());
         if (error != Errors.NONE) {
@@ -73,7 +73,7 @@ public record ControllerRequests(Reports reports) {
     for (T now = state.get(); ; now = state.get()) {
       if (isShown.test(now)) {
         return now;
-      } else if (Times.nanos() - began > PATIENCE_NANOS) {
+      } else if (Times.nanos() - began > RETRY_LIMIT_NANOS) {
         throw new AdminException(
             "The active controller accepted the request, but the brokers do not show its effect."
                 + " See 'barnabas events'.");

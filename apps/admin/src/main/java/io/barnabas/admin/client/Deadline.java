@@ -77,7 +77,7 @@ public final class Deadline {
   }
 
   /** Records that the most recent wait has timed out without a response. */
-  public void waitRanOut() {
+  public void recordTimeout() {
     lostMs += uptimeMs.getAsLong() - waitBeganMs;
   }
 

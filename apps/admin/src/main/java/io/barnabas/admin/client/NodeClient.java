@@ -124,10 +124,10 @@ public final class NodeClient implements Closeable {
         } else if (client.ready(node, time.milliseconds())) {
           pending.remove(node);
           ready.add(node);
-        } else if (waitedMs() - beganMs >= (hasHeard(node) ? REQUEST_LIMIT_MS : silenceLimitMs)) {
+        } else if (waitedMs() - beganMs >= (hasReceivedBytesFrom(node) ? REQUEST_LIMIT_MS : silenceLimitMs)) {
           pending.remove(node);
           late.add(node.idString());
-          forget(Set.of(node.idString()));
+          disconnect(Set.of(node.idString()));
         }
       }
     }
@@ -176,7 +176,7 @@ public final class NodeClient implements Closeable {
   }
 
   /** Whether the node has sent at least one byte to this client. */
-  public boolean hasHeard(Node node) {
+  public boolean hasReceivedBytesFrom(Node node) {
     return heard.contains(node.idString());
   }
 
@@ -184,7 +184,7 @@ public final class NodeClient implements Closeable {
    * Returns whether a connection attempt or a request to the node has ever timed out in this
    * client.
    */
-  public boolean wasLate(Node node) {
+  public boolean hasTimedOut(Node node) {
     return late.contains(node.idString());
   }
 
@@ -246,7 +246,7 @@ public final class NodeClient implements Closeable {
     }
     unasked.forEach(node -> late.add(node.idString()));
     late.addAll(awaited);
-    forget(awaited);
+    disconnect(awaited);
     return bodies;
   }
 
@@ -260,8 +260,8 @@ public final class NodeClient implements Closeable {
     waitedNanos +=
         Math.min(time.nanoseconds() - beganNanos, TimeUnit.MILLISECONDS.toNanos(POLL_MS));
     nodes.stream().map(Node::idString).filter(sockets::wasReadable).forEach(heard::add);
-    if (responseLimit.takeRefusal()) {
-      forget(nodes.stream().map(Node::idString).collect(Collectors.toSet()));
+    if (responseLimit.getAndClearRefusal()) {
+      disconnect(nodes.stream().map(Node::idString).collect(Collectors.toSet()));
       throw new ResponseTooLargeException();
     }
     return responses;
@@ -275,7 +275,7 @@ public final class NodeClient implements Closeable {
    * Closes the connections to these nodes, which have pending requests. Responses arrive in order,
    * so the next request would otherwise wait for the abandoned one.
    */
-  private void forget(Set<String> stillWaiting) {
+  private void disconnect(Set<String> stillWaiting) {
     stillWaiting.forEach(client::disconnect);
     client.poll(0, time.milliseconds());
   }

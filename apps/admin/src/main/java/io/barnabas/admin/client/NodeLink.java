@@ -91,7 +91,7 @@ final class NodeLink implements AutoCloseable {
       response = Optional.empty();
     }
     if (response.isPresent() || responseLimitMs >= RESPONSE_LIMIT_MS) {
-      note(response.isPresent());
+      recordOutcome(response.isPresent());
     }
     return response;
   }
@@ -118,7 +118,7 @@ final class NodeLink implements AutoCloseable {
       throws IOException {
     boolean isKept = false;
     try {
-      if (client.hasHeard(node)) {
+      if (client.hasReceivedBytesFrom(node)) {
         // A node that throttles this client is alive.
         int limitMs = silenceLimitMs + Math.min(client.throttleDelayMs(node), RESPONSE_LIMIT_MS);
         AbstractResponse _ = client.ask(node, new ApiVersionsRequest.Builder(), limitMs);
@@ -126,7 +126,7 @@ final class NodeLink implements AutoCloseable {
         throw new SocketTimeoutException();
       }
       AbstractResponse response = client.ask(node, request, responseLimitMs);
-      isKept = keep(client);
+      isKept = returnToPool(client);
       return response;
     } finally {
       if (!isKept) {
@@ -139,7 +139,7 @@ final class NodeLink implements AutoCloseable {
     return silentAtNanos.isPresent() && Times.nanos() - silentAtNanos.getAsLong() < SKIP_NANOS;
   }
 
-  private synchronized void note(boolean hasResponded) {
+  private synchronized void recordOutcome(boolean hasResponded) {
     silentAtNanos = hasResponded ? OptionalLong.empty() : OptionalLong.of(Times.nanos());
     if (hasResponded) {
       lastHeardMs = OptionalLong.of(Times.nowMs());
@@ -150,7 +150,7 @@ final class NodeLink implements AutoCloseable {
     return Optional.ofNullable(idle.poll());
   }
 
-  private synchronized boolean keep(NodeClient client) {
+  private synchronized boolean returnToPool(NodeClient client) {
     return !isClosed && idle.size() < MAX_IDLE_CLIENTS && idle.add(client);
   }
 

@@ -73,7 +73,7 @@ public enum PortProtocol {
    * whether the clients use TLS; then this method only checks that the port is open @throws
    * IOException if there is no connection to the port
    */
-  public static PortProtocol at(InetSocketAddress address, int connectLimitMs, boolean speaksTls)
+  public static PortProtocol probe(InetSocketAddress address, int connectLimitMs, boolean speaksTls)
       throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(address, connectLimitMs);
@@ -96,14 +96,14 @@ public enum PortProtocol {
       ByteBuffer response = ByteBuffer.wrap(head);
       int size = response.getInt();
       if (read == HEAD_BYTES && response.getInt() == CORRELATION_ID) {
-        return served(in, size - Integer.BYTES);
+        return classifyKafkaServer(in, size - Integer.BYTES);
       }
     } catch (SocketTimeoutException e) {
-      return read == 0 ? SILENT : foreign(head);
+      return read == 0 ? SILENT : classifyOtherServer(head);
     } catch (IOException e) {
-      return read == 0 ? CLOSED : foreign(head);
+      return read == 0 ? CLOSED : classifyOtherServer(head);
     }
-    return read == 0 ? CLOSED : foreign(head);
+    return read == 0 ? CLOSED : classifyOtherServer(head);
   }
 
   private static byte[] request() {
@@ -123,7 +123,7 @@ public enum PortProtocol {
    * Reads the rest of an ApiVersions response, and tells a broker from a controller: only brokers
    * support the Metadata API.
    */
-  private static PortProtocol served(InputStream in, int bytes) throws IOException {
+  private static PortProtocol classifyKafkaServer(InputStream in, int bytes) throws IOException {
     if (bytes < Short.BYTES + Integer.BYTES || bytes > MAX_RESPONSE_BYTES) {
       return FOREIGN;
     }
@@ -141,7 +141,7 @@ public enum PortProtocol {
     return CONTROLLER;
   }
 
-  private static PortProtocol foreign(byte[] head) {
+  private static PortProtocol classifyOtherServer(byte[] head) {
     if (head[0] == TLS_ALERT && head[1] == TLS_MAJOR_VERSION) {
       return TLS;
     }

@@ -94,7 +94,7 @@ public final class Reports implements AutoCloseable {
    * Returns the missing nodes without the fenced brokers, which neither lead nor coordinate
    * anything.
    */
-  public List<MissingNode> unfenced(List<MissingNode> missing) {
+  public List<MissingNode> withoutFencedBrokers(List<MissingNode> missing) {
     return missing.stream().filter(it -> find(it.node()).filter(Node::isFenced).isEmpty()).toList();
   }
 
@@ -102,7 +102,7 @@ public final class Reports implements AutoCloseable {
    * Returns false if an unfenced broker failed to respond to its last query. Callers check this
    * before they use Kafka's admin client, which may choose that broker and then block or fail.
    */
-  public boolean reachesAll() {
+  public boolean allUnfencedBrokersResponded() {
     return known.stream().noneMatch(it -> !it.isFenced() && link(it).wasSilent());
   }
 
@@ -160,7 +160,7 @@ public final class Reports implements AutoCloseable {
    */
   public <R> Responses<R> askAny(Query<R> query) {
     List<Responses<R>> tried = new ArrayList<>();
-    for (Node node : likeliestFirst(brokers())) {
+    for (Node node : sortByLikelyToRespond(brokers())) {
       Responses<R> attempt = askOne(node.id(), query);
       tried.add(attempt);
       if (attempt.missing().stream().allMatch(each -> each.reason() == Reason.REFUSED)) {
@@ -247,13 +247,13 @@ public final class Reports implements AutoCloseable {
     return known.stream().filter(each -> each.id() == id).findFirst();
   }
 
-  private List<Node> likeliestFirst(List<Node> nodes) {
+  private List<Node> sortByLikelyToRespond(List<Node> nodes) {
     // The ranks are computed before sorting, because other threads change the links.
-    Map<Node, Integer> doubts = new HashMap<>();
+    Map<Node, Integer> ranks = new HashMap<>();
     nodes.forEach(
-        each -> doubts.put(each, (each.isFenced() ? 2 : 0) + (link(each).wasSilent() ? 1 : 0)));
+        each -> ranks.put(each, (each.isFenced() ? 2 : 0) + (link(each).wasSilent() ? 1 : 0)));
     return nodes.stream()
-        .sorted(Comparator.comparingInt(each -> doubts.getOrDefault(each, 0)))
+        .sorted(Comparator.comparingInt(each -> ranks.getOrDefault(each, 0)))
         .toList();
   }
 
@@ -267,9 +267,9 @@ public final class Reports implements AutoCloseable {
       bootstrap();
       return;
     }
-    for (Node node : likeliestFirst(known)) {
+    for (Node node : sortByLikelyToRespond(known)) {
       try {
-        if (learnFrom(link(node), silenceLimitMs(node))) {
+        if (refreshBrokersFrom(link(node), silenceLimitMs(node))) {
           return;
         }
       } catch (AuthenticationException _) {
@@ -287,7 +287,7 @@ public final class Reports implements AutoCloseable {
       NodeLink link = link(new Node(0, Utils.getHost(server), Utils.getPort(server)));
       int limitMs = i == servers.size() - 1 ? BOOTSTRAP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
       try {
-        if (learnFrom(link, limitMs)) {
+        if (refreshBrokersFrom(link, limitMs)) {
           return;
         }
       } catch (AuthenticationException e) {
@@ -301,14 +301,14 @@ public final class Reports implements AutoCloseable {
   }
 
   /** Updates the list of brokers from one node. Returns whether the node responded. */
-  private boolean learnFrom(NodeLink link, int silenceLimitMs) {
+  private boolean refreshBrokersFrom(NodeLink link, int silenceLimitMs) {
     try {
       return send(link, Optional.empty(), silenceLimitMs).isPresent();
     } catch (UnsupportedVersionException e) {
       // Kafka before 2.8 has no DescribeCluster.
       Optional<AbstractResponse> response =
           link.send(new MetadataRequest.Builder(List.of(), true), silenceLimitMs);
-      response.ifPresent(each -> learn(((MetadataResponse) each).brokers().stream()));
+      response.ifPresent(each -> updateKnownBrokers(((MetadataResponse) each).brokers().stream()));
       return response.isPresent();
     }
   }
@@ -318,17 +318,17 @@ public final class Reports implements AutoCloseable {
     Optional<DescribeClusterResponseData> response =
         link.send(new Request(query), silenceLimitMs)
             .map(each -> ((DescribeClusterResponse) each).data());
-    response.filter(each -> !each.brokers().isEmpty()).ifPresent(this::learn);
+    response.filter(each -> !each.brokers().isEmpty()).ifPresent(this::updateKnownBrokers);
     return response;
   }
 
-  private void learn(DescribeClusterResponseData response) {
-    learn(
+  private void updateKnownBrokers(DescribeClusterResponseData response) {
+    updateKnownBrokers(
         response.brokers().stream()
             .map(it -> new Node(it.brokerId(), it.host(), it.port(), it.rack(), it.isFenced())));
   }
 
-  private void learn(Stream<Node> brokers) {
+  private void updateKnownBrokers(Stream<Node> brokers) {
     known = brokers.sorted(Comparator.comparingInt(Node::id)).toList();
     Set<String> addresses = known.stream().map(Reports::address).collect(Collectors.toSet());
     links.forEach((address, link) -> {

@@ -19,7 +19,7 @@ final class ResponseLimit implements MemoryPool {
   /**
    * Returns whether a response was refused as too large since the last call, and clears that flag.
    */
-  boolean takeRefusal() {
+  boolean getAndClearRefusal() {
     boolean had = hasRefused;
     hasRefused = false;
     return had;

@@ -27,14 +27,14 @@ public final class BalancerText {
     List<String> lines = new ArrayList<>();
     progress(view).ifPresent(lines::add);
     if (view.isPaused()) {
-      lines.add("The balancer is paused. " + sentence(resume()));
+      lines.add("The balancer is paused. " + sentence(resumeStep()));
     }
-    stall(view).ifPresent(it -> lines.add(stalled(it) + " " + sentence(remedy(it))));
+    stall(view).ifPresent(it -> lines.add(describeStall(it) + " " + sentence(remedy(it))));
     view.waiting()
         .ifPresent(wait ->
-            lines.add(waiting(view, wait) + remedy(wait).map(it -> " " + sentence(it)).orElse("")));
-    voter(view).ifPresent(lines::add);
-    view.maintenance().forEach(each -> lines.add(maintenance(each)));
+            lines.add(describeWait(view, wait) + remedy(wait).map(it -> " " + sentence(it)).orElse("")));
+    describeVoterReplacement(view).ifPresent(lines::add);
+    view.maintenance().forEach(each -> lines.add(describeMaintenance(each)));
     return lines;
   }
 
@@ -79,12 +79,12 @@ public final class BalancerText {
     return leftMs.isPresent() ? ", about " + Amounts.duration(leftMs.getAsLong()) : "";
   }
 
-  public static String stalled(Reason stall) {
+  public static String describeStall(Reason stall) {
     return "The balancer holds still, because %s.".formatted(stall.text());
   }
 
   /** Describes which work the balancer postpones, why, and for how long. */
-  public static String waiting(BalancerView view, BalancerReport.Wait wait) {
+  public static String describeWait(BalancerView view, BalancerReport.Wait wait) {
     String what =
         "The balancer waits to %s, because %s.".formatted(wait.work(), wait.reason().text());
     return wait.untilMs().isEmpty()
@@ -110,12 +110,12 @@ public final class BalancerText {
     };
   }
 
-  public static Optional<String> voter(BalancerView view) {
+  public static Optional<String> describeVoterReplacement(BalancerView view) {
     return view.voterReplacement()
         .map(it -> "Node %s replaces the lost voter %s.".formatted(it.chosen(), it.lost()));
   }
 
-  public static String maintenance(Maintenance broker) {
+  public static String describeMaintenance(Maintenance broker) {
     String state = "Node %s is in maintenance".formatted(broker.node());
     if (broker.leads() == 0) {
       return state + ", and leads no partition.";
@@ -132,17 +132,17 @@ public final class BalancerText {
    * Describes whether and when the balancer replaces the replicas of an absent broker. Returns
    * empty if it will not act.
    */
-  public static Optional<String> healing(BalancerView view, int node) {
+  public static Optional<String> describeReplicaReplacement(BalancerView view, int node) {
     if (view.maintenanceOf(node).isPresent()) {
       return Optional.of("Node %s is in maintenance, so it keeps its replicas.".formatted(node));
     }
     return view.absent().stream()
         .filter(each -> each.node() == node)
         .findFirst()
-        .flatMap(each -> healing(view, each));
+        .flatMap(each -> describeReplicaReplacement(view, each));
   }
 
-  private static Optional<String> healing(BalancerView view, Absence absence) {
+  private static Optional<String> describeReplicaReplacement(BalancerView view, Absence absence) {
     if (absence.replicas() == 0) {
       return Optional.of("Node %s has no replicas any more.".formatted(absence.node()));
     } else if (absence.replaceAtMs().isEmpty() || view.isPaused()) {
@@ -161,14 +161,14 @@ public final class BalancerText {
         .filter(_ -> view.stall().isEmpty());
   }
 
-  public static Step resume() {
+  public static Step resumeStep() {
     return Step.of("Resume it.", ShellCommand.of("cluster balance resume"));
   }
 
   /** Returns the step by which an operator can end the balancer's stall. */
   public static Step remedy(Reason stall) {
     return switch (stall.cause()) {
-      case PAUSED -> resume();
+      case PAUSED -> resumeStep();
       case "ONLY_PROPOSED" ->
           Step.of("Let it act.", ShellCommand.of("cluster config set", "balancer.mode=on"));
       case "BROKERS_AWAY" ->

@@ -73,7 +73,7 @@ public record BalancerView(
   /**
    * Reads the balancer's state and one page of its moves from all brokers. @return empty if the
    * cluster has no balancer, as before an upgrade or with Apache Kafka @throws RuntimeException if
-   * no broker responds or all refuse; see {@link Responses#orThrow}
+   * no broker responds or all refuse; see {@link Responses#firstOrThrow}
    */
   public static Optional<BalancerView> read(Reports reports, BalancerQuery query) {
     Responses<BalancerReport> responses = reports.askAll(query);
@@ -81,7 +81,7 @@ public record BalancerView(
         && responses.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
       return Optional.empty();
     }
-    BalancerReport _ = responses.orThrow();
+    BalancerReport _ = responses.firstOrThrow();
     return of(responses.byNode());
   }
 
@@ -97,7 +97,7 @@ public record BalancerView(
       view.moves().forEach(move -> all.put(move.id(), move));
       from += view.moves().size();
       if (view.moves().isEmpty() || from >= view.selected()) {
-        return Optional.of(view.with(view.absent(), all.size(), List.copyOf(all.values())));
+        return Optional.of(view.withAbsencesAndMoves(view.absent(), all.size(), List.copyOf(all.values())));
       }
       page = read(reports, BalancerQuery.page(from, BalancerQuery.MAX_LIMIT));
     }
@@ -108,7 +108,7 @@ public record BalancerView(
    * Returns a copy without a scheduled replacement time for these absent nodes. The brokers predict
    * one, but the active controller will not replace these nodes.
    */
-  BalancerView notReplacing(List<Integer> nodes) {
+  BalancerView withoutReplacementOf(List<Integer> nodes) {
     List<Absence> corrected =
         absent.stream()
             .map(it ->
@@ -116,10 +116,10 @@ public record BalancerView(
                     ? new Absence(it.node(), it.replicas(), OptionalLong.empty())
                     : it)
             .toList();
-    return with(corrected, selected, moves);
+    return withAbsencesAndMoves(corrected, selected, moves);
   }
 
-  private BalancerView with(List<Absence> away, int count, List<Move> all) {
+  private BalancerView withAbsencesAndMoves(List<Absence> away, int count, List<Move> all) {
     return new BalancerView(
         timeMs,
         mode,

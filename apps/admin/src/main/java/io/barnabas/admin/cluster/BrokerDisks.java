@@ -35,7 +35,7 @@ public record BrokerDisks(long bytes, List<String> failed, List<String> full, Li
    * Returns a copy that lists the hung directories in the node's disk reports. Kafka's
    * DescribeLogDirs cannot express a hung disk.
    */
-  BrokerDisks with(List<DiskReport> reports) {
+  BrokerDisks withHungDirectories(List<DiskReport> reports) {
     List<String> silent =
         reports.stream()
             .filter(it -> it.state() == DiskState.HUNG)

@@ -27,7 +27,7 @@ final class CertificateFindings {
                 due.listener(),
                 node,
                 due.isExpired() ? "expired" : "expires",
-                Amounts.second(due.expiresMs()));
+                Amounts.timestampToSecond(due.expiresMs()));
     Finding finding =
         due.isExpired()
             ? Finding.of(ClusterCause.CERTIFICATE_EXPIRED, what)
@@ -35,7 +35,7 @@ final class CertificateFindings {
                 .details(List.of("New connections fail in the TLS handshake. Open ones go on."))
             : Finding.of(ClusterCause.CERTIFICATE_EXPIRES, what);
     return finding
-        .at(OptionalInt.of(node))
+        .onNode(OptionalInt.of(node))
         .step(
             "Renew the certificate, and replace its file. A node reloads changed files within 30"
                 + " seconds.");

@@ -43,7 +43,7 @@ public final class ClusterAdvice {
       "If its disk or its machine is lost, start a node with the same settings and an empty"
           + " directory. Too few brokers run to take over its replicas.";
 
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_NAMED = 3;
   private static final int USUAL_REPLICAS = 3;
 
   /** Describes a failed or full disk, with the remedy as its first step. */
@@ -99,11 +99,11 @@ public final class ClusterAdvice {
             hasUnexplainedPartitions(view)
                 ? Stream.of("'barnabas topics list' shows the topics of these partitions.")
                 : Stream.<String>empty(),
-            on(view, withoutEvidence).stream()
+            findings(view, withoutEvidence).stream()
                 .flatMap(finding -> finding.steps().stream())
                 .map(Step::text),
             view.members().stream().flatMap(ClusterAdvice::aboutHungDisks),
-            aboutOffline(view),
+            offlinePartitionAdvice(view),
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
             view.tasks().failing().stream().map(each -> each.task().remedy()),
             view.losses().toDo().stream(),
@@ -124,8 +124,8 @@ public final class ClusterAdvice {
    * before it offers unclean elections, because the status lacks the cause and some partitions
    * recover by themselves.
    */
-  private static Stream<String> aboutOffline(ClusterView view) {
-    List<Step> elections = UncleanElectionAdvice.steps(view.electable());
+  private static Stream<String> offlinePartitionAdvice(ClusterView view) {
+    List<Step> elections = UncleanElectionAdvice.steps(view.uncleanElectionCandidates());
     if (elections.isEmpty() || view.activeController().isEmpty()) {
       return Stream.empty();
     }
@@ -154,14 +154,14 @@ public final class ClusterAdvice {
    * Returns the finding about a node that is still starting, and can report only the state of its
    * quorum.
    */
-  public static Finding onStart(QuorumView quorum) {
-    return withoutController(quorum, of(quorum));
+  public static Finding startingNodeFinding(QuorumView quorum) {
+    return noControllerFinding(quorum, of(quorum));
   }
 
   /** The findings about the controllers, the brokers and the topics. */
-  public static List<Finding> on(ClusterView view, Disks disks) {
+  public static List<Finding> findings(ClusterView view, Disks disks) {
     if (view.activeController().isEmpty()) {
-      return aboutLeaderless(view);
+      return leaderlessQuorumFindings(view);
     }
     List<Finding> findings = new ArrayList<>();
     List<Integer> conflicting = view.quorum().conflicting();
@@ -171,39 +171,39 @@ public final class ClusterAdvice {
             .toList();
     if (!fenced.isEmpty()) {
       findings.addAll(
-          each(
+          findingPerNode(
               ids(fenced),
               TopicCause.BROKER_FENCED,
               "Node %s is fenced.",
-              toStart(ids(fenced))
+              restartAdvice(ids(fenced))
                   + " "
                   + (fenced.stream().anyMatch(it -> view.hasSpareBrokersFor(it.id()))
                       ? "A node that lost its disk starts with an empty directory; for one that"
                           + " will not return, run 'barnabas cluster remove-broker NODE'. "
                           + REMOVAL_NEEDS
                       : REPLACEMENT)
-                  + healing(view, fenced)));
+                  + describeReplicaReplacements(view, fenced)));
     }
     findings.addAll(aboutVoters(view));
     findings.addAll(aboutUnregistered(view));
     findings.addAll(aboutHandshakes(view));
     findings.addAll(
-        silent(
+        silentNodeFindings(
             withoutResponse(view).filter(Member::isBroker).toList(),
             "If the cluster does not fence the node soon, see advertised.listeners there."));
     for (Member member : view.members()) {
       member.disks().ifPresent(its -> findings.addAll(aboutDisks(member.id(), its, disks)));
     }
-    findings.addAll(aboutReplicas(view));
-    return MetadataConflicts.before(findings, conflicting);
+    findings.addAll(singleReplicaFindings(view));
+    return MetadataConflicts.prependConflictFindings(findings, conflicting);
   }
 
   /** Returns the advice to restart these fenced brokers or to check their logs. */
-  public static String toStart(List<Integer> nodes) {
+  public static String restartAdvice(List<Integer> nodes) {
     return "Start %s again, or see its log output if it runs.".formatted(Amounts.nodes(nodes));
   }
 
-  private static Finding withoutController(QuorumView quorum, List<String> steps) {
+  private static Finding noControllerFinding(QuorumView quorum, List<String> steps) {
     Cause cause = ClusterCause.NO_ACTIVE_CONTROLLER;
     Finding finding =
         quorum.sentence().isEmpty()
@@ -216,10 +216,10 @@ public final class ClusterAdvice {
     return finding.steps(steps.stream().map(Step::of).toList());
   }
 
-  private static List<Finding> aboutLeaderless(ClusterView view) {
+  private static List<Finding> leaderlessQuorumFindings(ClusterView view) {
     List<Integer> voters = view.silentVoters();
     Finding finding =
-        withoutController(view.quorum(), of(view.quorum(), voters))
+        noControllerFinding(view.quorum(), of(view.quorum(), voters))
             .details(
                 voters.isEmpty()
                     ? List.of()
@@ -229,7 +229,7 @@ public final class ClusterAdvice {
         withoutResponse(view).filter(member -> !view.quorum().isSilent(member.id())).toList();
     return Stream.concat(
             Stream.concat(Stream.of(finding), aboutHandshakes(view).stream()),
-            silent(frozen, "See the log output there, and restart a node that hangs.").stream())
+            silentNodeFindings(frozen, "See the log output there, and restart a node that hangs.").stream())
         .toList();
   }
 
@@ -247,7 +247,7 @@ public final class ClusterAdvice {
     new TreeMap<>(view.failedHandshakes())
         .forEach((id, reason) ->
             findings.addAll(
-                each(
+                findingPerNode(
                     List.of(id),
                     ClusterCause.NODE_HANDSHAKE_FAILS,
                     "Node %s runs, but clients with these settings cannot connect to it.",
@@ -256,10 +256,10 @@ public final class ClusterAdvice {
     return findings;
   }
 
-  private static List<Finding> silent(List<Member> members, String step) {
+  private static List<Finding> silentNodeFindings(List<Member> members, String step) {
     return members.isEmpty()
         ? List.of()
-        : each(
+        : findingPerNode(
             ids(members),
             ClusterCause.NODE_SILENT,
             "Node %s does not respond, and is not fenced.",
@@ -267,16 +267,16 @@ public final class ClusterAdvice {
   }
 
   /** One finding for each node, all with the same step. */
-  private static List<Finding> each(List<Integer> nodes, Cause cause, String what, String step) {
+  private static List<Finding> findingPerNode(List<Integer> nodes, Cause cause, String what, String step) {
     return nodes.stream()
-        .map(id -> Finding.of(cause, what.formatted(id)).step(step).at(OptionalInt.of(id)))
+        .map(id -> Finding.of(cause, what.formatted(id)).step(step).onNode(OptionalInt.of(id)))
         .toList();
   }
 
-  private static String healing(ClusterView view, List<Member> fenced) {
+  private static String describeReplicaReplacements(ClusterView view, List<Member> fenced) {
     return fenced.stream()
-        .limit(MOST_NAMED)
-        .flatMap(it -> view.balancer().flatMap(its -> BalancerText.healing(its, it.id())).stream())
+        .limit(MAX_NAMED)
+        .flatMap(it -> view.balancer().flatMap(its -> BalancerText.describeReplicaReplacement(its, it.id())).stream())
         .map(sentence -> " " + sentence)
         .collect(Collectors.joining());
   }
@@ -288,16 +288,16 @@ public final class ClusterAdvice {
     List<Integer> silent = ids(quorum).stream().filter(id -> !fenced.contains(id)).toList();
     if (!silent.isEmpty()) {
       findings.addAll(
-          each(
+          findingPerNode(
               silent,
               ClusterCause.VOTER_SILENT,
               "The voter %s does not respond to the active controller.",
               "The active controller gets no response from %s. Start it, or see its log."
                   .formatted(Amounts.nodes(silent))));
     }
-    for (int id : quorum.withoutVote()) {
+    for (int id : quorum.nonVotingControllers()) {
       findings.addAll(
-          each(
+          findingPerNode(
               List.of(id),
               ClusterCause.NOT_A_VOTER,
               "Node %s is missing from the controller quorum.",
@@ -308,7 +308,7 @@ public final class ClusterAdvice {
     }
     IntendedVoters intended = quorum.intended();
     if (quorum.lacksVoters()
-        && quorum.voters().size() + quorum.withoutVote().size() < intended.count()) {
+        && quorum.voters().size() + quorum.nonVotingControllers().size() < intended.count()) {
       findings.add(
           Finding.of(
                   ClusterCause.TOO_FEW_VOTERS,
@@ -318,7 +318,7 @@ public final class ClusterAdvice {
                           + " add-controller NODE', or correct the setting and restart the"
                           + " controllers.")
                       .formatted(
-                          Voters.tolerance(quorum.voters().size()),
+                          Voters.describeFaultTolerance(quorum.voters().size()),
                           intended.named().isEmpty()
                               ? "controller.quorum.bootstrap.servers"
                               : "controller.quorum.voters",
@@ -344,7 +344,7 @@ public final class ClusterAdvice {
                     ("Replace the replicas of the unregistered node %s:"
                             + " 'barnabas cluster remove-broker %s'. %s")
                         .formatted(id, id, REMOVAL_NEEDS))
-                .at(OptionalInt.of(id)))
+                .onNode(OptionalInt.of(id)))
         .toList();
   }
 
@@ -377,7 +377,7 @@ public final class ClusterAdvice {
    * Returns a finding if topics have only one replica although there are several brokers, as
    * happens when a cluster grows from one node.
    */
-  private static List<Finding> aboutReplicas(ClusterView view) {
+  private static List<Finding> singleReplicaFindings(ClusterView view) {
     long brokers = view.members().stream().filter(Member::isBroker).count();
     boolean raisesInternal =
         view.balancer().filter(it -> it.mode().equals("on") && !it.isPaused()).isPresent();
@@ -392,9 +392,9 @@ public final class ClusterAdvice {
     if (brokers < 2 || single.isEmpty()) {
       return List.of();
     }
-    String named = single.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
+    String named = single.stream().limit(MAX_NAMED).collect(Collectors.joining(", "));
     String more =
-        single.size() > MOST_NAMED ? " and %s more".formatted(single.size() - MOST_NAMED) : "";
+        single.size() > MAX_NAMED ? " and %s more".formatted(single.size() - MAX_NAMED) : "";
     ShellCommand command =
         ShellCommand.of("topics replicas", single.getFirst(), Math.min(brokers, USUAL_REPLICAS));
     return List.of(
@@ -417,6 +417,6 @@ public final class ClusterAdvice {
   }
 
   private static List<Integer> ids(QuorumView quorum) {
-    return quorum.silent().stream().map(Controller::id).toList();
+    return quorum.silentVoters().stream().map(Controller::id).toList();
   }
 }

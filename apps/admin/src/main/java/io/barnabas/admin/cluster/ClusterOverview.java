@@ -43,14 +43,14 @@ public record ClusterOverview(
     List<NodeView> nodes,
     List<MissingNode> missing,
     Optional<BalancerView> balancer) {
-  private static final int MOST_MOVES = 50;
+  private static final int MAX_MOVES = 50;
   private static final int QUORUM_LIMIT_MS = 3_000;
 
   /**
    * The timeout of DescribeQuorum when the active controller may be down. A quarter of it is used
    * if the overview has already waited for a missing node.
    */
-  private static final int DOUBTFUL_QUORUM_LIMIT_MS = 1_000;
+  private static final int SHORT_QUORUM_LIMIT_MS = 1_000;
 
   private static final Set<EventKind> STATE_CHANGES =
       Set.of(
@@ -137,7 +137,7 @@ public record ClusterOverview(
 
   /**
    * Builds the overview from the reports of all brokers. @throws RuntimeException if no broker
-   * reports; see {@link Responses#orThrow}
+   * reports; see {@link Responses#firstOrThrow}
    */
   public static ClusterOverview read(Reports reports) {
     Responses<NodeReport> responses = reports.askAll(new NodeQuery());
@@ -183,7 +183,7 @@ public record ClusterOverview(
             .toList(),
         responses.missing(),
         BalancerView.of(
-            reports.ask(responses.byNode().keySet(), BalancerQuery.page(0, MOST_MOVES)).byNode()));
+            reports.ask(responses.byNode().keySet(), BalancerQuery.page(0, MAX_MOVES)).byNode()));
   }
 
   private static QuorumView quorum(
@@ -192,13 +192,13 @@ public record ClusterOverview(
     if (active.isPresent() && responses.byNode().containsKey(active.getAsInt())) {
       limitMs = QUORUM_LIMIT_MS;
     } else {
-      limitMs = DOUBTFUL_QUORUM_LIMIT_MS / (responses.missing().isEmpty() ? 1 : 4);
+      limitMs = SHORT_QUORUM_LIMIT_MS / (responses.missing().isEmpty() ? 1 : 4);
     }
     return reports
         .request(node, QuorumView.request(), limitMs)
         .map(response -> QuorumView.of(((DescribeQuorumResponse) response).data()))
         .orElseGet(() ->
-            QuorumView.without(
+            QuorumView.withoutData(
                 active.isEmpty() ? QuorumView.State.LEADERLESS : QuorumView.State.UNKNOWN));
   }
 }

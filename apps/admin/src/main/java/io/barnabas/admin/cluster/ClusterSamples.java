@@ -21,12 +21,12 @@ public record ClusterSamples(List<NodeSamples> nodes, List<MissingNode> missing)
 
   /**
    * Reads the metric samples of all brokers. @param afterMs leaves out the samples up to this time
-   * @throws RuntimeException if no broker reports; see {@link Responses#orThrow}
+   * @throws RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static ClusterSamples read(Reports reports, long afterMs) {
     int limit = Math.max(1, MAX_SAMPLES / Math.max(1, reports.brokers().size()));
     Responses<SamplesReport> responses = reports.askAll(new SamplesQuery(afterMs, limit));
-    SamplesReport _ = responses.orThrow();
+    SamplesReport _ = responses.firstOrThrow();
     List<NodeSamples> nodes = new ArrayList<>();
     responses
         .byNode()

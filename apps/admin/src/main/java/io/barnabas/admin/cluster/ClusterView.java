@@ -142,15 +142,15 @@ public record ClusterView(
     boolean isTold = quorum.state() != QuorumView.State.UNTOLD || cluster.controllerId() < 0;
     OptionalInt active = isTold ? quorum.leader() : OptionalInt.of(cluster.controllerId());
     Optional<Map<TopicPartition, List<Integer>>> adding =
-        active.isPresent() ? node.adding() : Optional.empty();
+        active.isPresent() ? node.addingReplicas() : Optional.empty();
     // This request comes late, because a silent broker uses up the time until the deadline.
-    Map<Integer, BrokerDisks> disks = node.disks(worthAsking(brokers.values(), quorum));
+    Map<Integer, BrokerDisks> disks = node.disks(brokersNotKnownDown(brokers.values(), quorum));
     List<Node> responding =
         brokers.values().stream().filter(it -> disks.containsKey(it.id())).toList();
     // A leader refuses to serve only while it waits for a replica outside the ISR, so the query is
     // otherwise skipped.
     if (TopicSummary.underReplicated(partitions(topics)) > 0) {
-      Set<TopicPartition> unserved = node.withWaitingLeader(responding);
+      Set<TopicPartition> unserved = node.unservedPartitions(responding);
       topics.replaceAll(topic -> topic.withoutLeadersOf(unserved));
     }
     return new ClusterView(
@@ -162,13 +162,13 @@ public record ClusterView(
         members(brokers, quorum, active, topics, disks),
         copying(topics, adding.orElse(Map.of())),
         active.isPresent()
-            ? node.balancer(responding).map(it -> it.notReplacing(quorum.conflicting()))
+            ? node.balancer(responding).map(it -> it.withoutReplacementOf(quorum.conflicting()))
             : Optional.empty(),
         active.isPresent() ? node.tiering(responding) : Optional.empty(),
         node.tasks(responding, quorum),
         node.losses(responding),
         node.unsupportedSchemaRecords(responding),
-        node.late(brokers.values()),
+        node.lateBrokers(brokers.values()),
         node.failedHandshakes(brokers.values()));
   }
 
@@ -191,7 +191,7 @@ public record ClusterView(
    * The brokers that are not known to be down. Without an active controller no broker gets fenced,
    * so the voters that the asked node cannot reach count as down.
    */
-  static List<Node> worthAsking(Collection<Node> brokers, QuorumView quorum) {
+  static List<Node> brokersNotKnownDown(Collection<Node> brokers, QuorumView quorum) {
     return brokers.stream()
         .filter(each -> !each.isFenced())
         .filter(each -> quorum.leader().isPresent() || !quorum.isSilent(each.id()))
@@ -235,7 +235,7 @@ public record ClusterView(
               isActive,
               state(id, broker, quorum, disks),
               partitions.stream().filter(partition -> isLedBy(partition, id)).count(),
-              partitions.stream().filter(partition -> isOn(partition, id)).count(),
+              partitions.stream().filter(partition -> hasReplicaOn(partition, id)).count(),
               Optional.ofNullable(disks.get(id)),
               quorum.lag(id)));
     }
@@ -257,7 +257,7 @@ public record ClusterView(
     return leader != null && leader.id() == id;
   }
 
-  private static boolean isOn(TopicPartitionInfo partition, int id) {
+  private static boolean hasReplicaOn(TopicPartitionInfo partition, int id) {
     return partition.replicas().stream().anyMatch(node -> node.id() == id);
   }
 
@@ -277,7 +277,7 @@ public record ClusterView(
    * Returns the partitions that have no leader but a replica on a running broker, sorted by name.
    * They are the candidates for an unclean election.
    */
-  List<TopicPartition> electable() {
+  List<TopicPartition> uncleanElectionCandidates() {
     List<Integer> running =
         members(Member.State.OK).stream().filter(Member::isBroker).map(Member::id).toList();
     return topics.stream()
@@ -304,8 +304,8 @@ public record ClusterView(
             .map(Member::id)
             .toList();
     return partitions().stream()
-        .filter(partition -> isOn(partition, node))
-        .allMatch(partition -> running.stream().anyMatch(id -> !isOn(partition, id)));
+        .filter(partition -> hasReplicaOn(partition, node))
+        .allMatch(partition -> running.stream().anyMatch(id -> !hasReplicaOn(partition, id)));
   }
 
   /**
@@ -319,7 +319,7 @@ public record ClusterView(
   /**
    * How many partitions are led by a node that does not respond, as far as the asked node knows.
    */
-  public long ledInSilence() {
+  public long partitionsLedBySilentNodes() {
     return members.stream()
         .filter(member -> member.state() == Member.State.SILENT)
         .mapToLong(Member::leads)

@@ -15,7 +15,7 @@ final class MetadataConflicts {
    * Other findings about those nodes are dropped, because they would treat the node as lost and
    * advise removing it.
    */
-  static List<Finding> before(List<Finding> others, List<Integer> conflicting) {
+  static List<Finding> prependConflictFindings(List<Finding> others, List<Integer> conflicting) {
     return Stream.concat(
             conflicting.stream().map(MetadataConflicts::of),
             others.stream().filter(it -> it.node().stream().noneMatch(conflicting::contains)))
@@ -42,6 +42,6 @@ final class MetadataConflicts {
                     + " data directories, and start it. That loses the topics, settings and"
                     + " acknowledged records that only node %1$s has.")
                 .formatted(node))
-        .at(OptionalInt.of(node));
+        .onNode(OptionalInt.of(node));
   }
 }

@@ -79,7 +79,7 @@ public final class NodeProbe implements Closeable {
   private static final long ELECTION_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private static final long PAUSE_MS = 100;
-  private static final int MOST_MOVES = 10;
+  private static final int MAX_MOVES = 10;
 
   private final Node node;
   private final Properties config;
@@ -108,14 +108,14 @@ public final class NodeProbe implements Closeable {
    */
   QuorumView quorum() {
     // On a listener with SASL, a starting node also looks like a broker.
-    boolean mayBeStarting = port != PortProtocol.BROKER || logsIn();
+    boolean mayBeStarting = port != PortProtocol.BROKER || usesSasl();
     // Older releases of Apache Kafka close the connection on the newest version of the request.
     return (mayBeStarting ? quorumOfStarting() : Optional.<QuorumView>empty())
         .or(() -> quorum(client))
-        .orElse(QuorumView.without(QuorumView.State.UNKNOWN));
+        .orElse(QuorumView.withoutData(QuorumView.State.UNKNOWN));
   }
 
-  private boolean logsIn() {
+  private boolean usesSasl() {
     return config.getProperty(SECURITY_PROTOCOL_CONFIG, "").startsWith("SASL");
   }
 
@@ -138,7 +138,7 @@ public final class NodeProbe implements Closeable {
       connect(by);
       long began = Times.nanos();
       QuorumView view = askForQuorum(by);
-      while (mayChange(view)
+      while (mayBeElecting(view)
           && Times.nanos() - began < ELECTION_LIMIT_NANOS
           && deadline.allowsPause(PAUSE_MS)) {
         Blocking.sleep(PAUSE_MS);
@@ -146,12 +146,12 @@ public final class NodeProbe implements Closeable {
       }
       return Optional.of(view);
     } catch (SocketTimeoutException e) {
-      if (port != PortProtocol.BROKER && !by.hasHeard(node)) {
-        throw silence();
+      if (port != PortProtocol.BROKER && !by.hasReceivedBytesFrom(node)) {
+        throw noResponseException();
       }
       // The node runs, and waits for an active controller that is gone.
-      deadline.waitRanOut();
-      return Optional.of(QuorumView.without(QuorumView.State.UNKNOWN));
+      deadline.recordTimeout();
+      return Optional.of(QuorumView.withoutData(QuorumView.State.UNKNOWN));
     } catch (IOException e) {
       return Optional.empty();
     }
@@ -160,11 +160,11 @@ public final class NodeProbe implements Closeable {
   private void connect(NodeClient by) {
     int limitMs = port == PortProtocol.BROKER ? RESPONSE_LIMIT_MS : deadline.beginWait();
     if (!by.connect(node, limitMs)) {
-      throw silence();
+      throw noResponseException();
     }
   }
 
-  private static boolean mayChange(QuorumView view) {
+  private static boolean mayBeElecting(QuorumView view) {
     return view.state() == QuorumView.State.LEADERLESS && view.hasMajority();
   }
 
@@ -174,7 +174,7 @@ public final class NodeProbe implements Closeable {
           ((DescribeQuorumResponse) by.ask(node, QuorumView.request(), deadline.beginWait()))
               .data());
     } catch (UnsupportedVersionException e) {
-      return QuorumView.without(QuorumView.State.UNTOLD);
+      return QuorumView.withoutData(QuorumView.State.UNTOLD);
     }
   }
 
@@ -187,7 +187,7 @@ public final class NodeProbe implements Closeable {
               client.ask(node, new DescribeClusterRequest.Builder(request), RESPONSE_LIMIT_MS))
           .data();
     } catch (IOException e) {
-      throw silence();
+      throw noResponseException();
     }
   }
 
@@ -201,11 +201,11 @@ public final class NodeProbe implements Closeable {
       }
       return response;
     } catch (IOException e) {
-      throw silence();
+      throw noResponseException();
     }
   }
 
-  private AdminException silence() {
+  private AdminException noResponseException() {
     String how = port == PortProtocol.UNASKED ? " over TLS" : "";
     return new AdminException(
         "%s accepts connections, but does not respond%s.".formatted(address(), how)
@@ -216,7 +216,7 @@ public final class NodeProbe implements Closeable {
    * Returns the replicas that are being added to each partition under reassignment, or empty if the
    * request gets no response in time.
    */
-  Optional<Map<TopicPartition, List<Integer>>> adding() {
+  Optional<Map<TopicPartition, List<Integer>>> addingReplicas() {
     var all = new ListPartitionReassignmentsRequestData().setTopics(null);
     try {
       var response =
@@ -233,7 +233,7 @@ public final class NodeProbe implements Closeable {
       return Optional.of(adding);
     } catch (IOException e) {
       // Only the active controller has the reassignments, and it does not respond.
-      deadline.waitRanOut();
+      deadline.recordTimeout();
       return Optional.empty();
     }
   }
@@ -249,7 +249,7 @@ public final class NodeProbe implements Closeable {
   }
 
   private Optional<BalancerView> askForBalancer(Collection<Node> nodes) {
-    return BalancerView.of(reports(nodes, BalancerQuery.page(0, MOST_MOVES)));
+    return BalancerView.of(reports(nodes, BalancerQuery.page(0, MAX_MOVES)));
   }
 
   /**
@@ -270,7 +270,7 @@ public final class NodeProbe implements Closeable {
   }
 
   RecordLosses losses(Collection<Node> brokers) {
-    return RecordLosses.in(reports(brokers, SetAsideQuery.ALL));
+    return RecordLosses.fromReports(reports(brokers, SetAsideQuery.ALL));
   }
 
   /** How many records of {@code _schemas} the registry does not serve in full. */
@@ -282,7 +282,7 @@ public final class NodeProbe implements Closeable {
   }
 
   /** The partitions that these brokers lead, but do not serve. */
-  Set<TopicPartition> withWaitingLeader(Collection<Node> brokers) {
+  Set<TopicPartition> unservedPartitions(Collection<Node> brokers) {
     Set<TopicPartition> all = new HashSet<>();
     reports(brokers, new WaitingLeadersQuery()).values().forEach(it -> all.addAll(it.partitions()));
     return all;
@@ -292,9 +292,9 @@ public final class NodeProbe implements Closeable {
    * Returns the IDs of the brokers that timed out, or whose connection failed before they sent a
    * report.
    */
-  List<Integer> late(Collection<Node> brokers) {
+  List<Integer> lateBrokers(Collection<Node> brokers) {
     return brokers.stream()
-        .filter(it -> client.wasLate(it) || withoutReport.contains(it.id()))
+        .filter(it -> client.hasTimedOut(it) || withoutReport.contains(it.id()))
         .map(Node::id)
         .sorted()
         .toList();
@@ -338,7 +338,7 @@ public final class NodeProbe implements Closeable {
         }
       }
     } catch (IOException e) {
-      throw silence();
+      throw noResponseException();
     }
     return settings;
   }
@@ -347,7 +347,7 @@ public final class NodeProbe implements Closeable {
    * Connects to the probed node, and returns whether the handshake succeeds. The node's first byte
    * must arrive within the limit.
    */
-  public boolean connects(int silenceLimitMs) {
+  public boolean tryConnect(int silenceLimitMs) {
     return !client.connect(List.of(node), silenceLimitMs).isEmpty();
   }
 
@@ -386,14 +386,14 @@ public final class NodeProbe implements Closeable {
     Map<Integer, BrokerDisks> disks = new HashMap<>();
     List<Node> connected = client.connect(brokers, deadline.beginWait());
     if (connected.size() + failedHandshakes(brokers).size() < brokers.size()) {
-      deadline.waitRanOut();
+      deadline.recordTimeout();
     }
     client
         .askAll(
             connected, () -> new DescribeLogDirsRequest.Builder(everything), deadline.beginWait())
         .forEach((id, body) -> disks.put(id, BrokerDisks.of((DescribeLogDirsResponse) body)));
     reports(connected.stream().filter(it -> disks.containsKey(it.id())).toList(), new NodeQuery())
-        .forEach((id, report) -> disks.computeIfPresent(id, (_, its) -> its.with(report.disks())));
+        .forEach((id, report) -> disks.computeIfPresent(id, (_, its) -> its.withHungDirectories(report.disks())));
     return disks;
   }
 

@@ -48,7 +48,7 @@ public record QuorumView(
    */
   private static final long SILENT_MS = 10_000;
 
-  private static final int FEWEST_SAFE_VOTERS = 3;
+  private static final int MIN_SAFE_VOTERS = 3;
 
   public enum State {
     /** A controller is active. */
@@ -73,7 +73,7 @@ public record QuorumView(
   public record Controller(int id, Optional<String> address, OptionalLong end, boolean isSilent) {}
 
   /** A view without data, for the states UNKNOWN and UNTOLD. */
-  static QuorumView without(State reason) {
+  static QuorumView withoutData(State reason) {
     return new QuorumView(
         reason,
         "",
@@ -110,7 +110,7 @@ public record QuorumView(
           Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
     }
     if (response.topics().isEmpty() || response.topics().getFirst().partitions().isEmpty()) {
-      return without(State.UNKNOWN);
+      return withoutData(State.UNKNOWN);
     }
     PartitionData partition = response.topics().getFirst().partitions().getFirst();
     State state = state(Errors.forCode(response.errorCode()), partition);
@@ -171,25 +171,25 @@ public record QuorumView(
   }
 
   /** The voters that the node cannot reach. */
-  List<Controller> silent() {
+  List<Controller> silentVoters() {
     return voters.stream().filter(Controller::isSilent).toList();
   }
 
   /** Whether enough controllers can be reached to agree on an active one. */
   boolean hasMajority() {
-    return voters.size() - silent().size() > voters.size() / 2;
+    return voters.size() - silentVoters().size() > voters.size() / 2;
   }
 
   /** Whether this is a voter that the asked node cannot reach. */
   boolean isSilent(int id) {
-    return silent().stream().anyMatch(voter -> voter.id() == id);
+    return silentVoters().stream().anyMatch(voter -> voter.id() == id);
   }
 
   /**
    * Returns the nodes that have the controller role but are not voters. Spare controllers, which an
    * odd-sized quorum does not need, are left out.
    */
-  List<Integer> withoutVote() {
+  List<Integer> nonVotingControllers() {
     return intended.controllers().stream().filter(id -> !isVoter(id) && !isSpare(id)).toList();
   }
 
@@ -199,7 +199,7 @@ public record QuorumView(
    * more voter than there are, because a spare's own file lists the spare.
    */
   private boolean isSpare(int id) {
-    return voters.size() >= FEWEST_SAFE_VOTERS
+    return voters.size() >= MIN_SAFE_VOTERS
         && voters.size() % 2 == 1
         && intended.count() <= voters.size() + 1
         && observers.stream().anyMatch(observer -> observer.id() == id && !observer.isSilent());
@@ -219,7 +219,7 @@ public record QuorumView(
    * metadata that conflicts with the quorum's.
    */
   boolean isComplete() {
-    return withoutVote().isEmpty() && !lacksVoters() && silent().isEmpty() && conflicting.isEmpty();
+    return nonVotingControllers().isEmpty() && !lacksVoters() && silentVoters().isEmpty() && conflicting.isEmpty();
   }
 
   boolean isVoter(int id) {

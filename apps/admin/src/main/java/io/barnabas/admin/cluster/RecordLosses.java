@@ -73,7 +73,7 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
   }
 
   /** The unaccepted losses in the reports of some nodes. */
-  public static RecordLosses in(Map<Integer, SetAsideReport> reports) {
+  public static RecordLosses fromReports(Map<Integer, SetAsideReport> reports) {
     RecordLosses all = NONE;
     for (Map.Entry<Integer, SetAsideReport> report : reports.entrySet()) {
       all = all.plus(report.getValue().losses().map(it -> of(report.getKey(), it)).orElse(NONE));
@@ -99,8 +99,8 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
   /** One finding for each of the first partitions, and one for all other losses. */
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    shown().forEach(losses -> findings.add(finding(losses)));
-    rest()
+    shownLossesByPartition().forEach(losses -> findings.add(finding(losses)));
+    describeUnshownLosses()
         .map(what ->
             Finding.of(TopicCause.RECORDS_LOST, what)
                 .step("Accept the losses above, and ask again, or explain one topic."))
@@ -111,10 +111,10 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
   /** Returns the lines in which {@code cluster status} describes the record losses. */
   public List<String> sentences() {
     return Stream.concat(
-            shown().stream()
+            shownLossesByPartition().stream()
                 .flatMap(List::stream)
-                .map(each -> what(each.id()) + " " + each.sentence()),
-            rest().stream())
+                .map(each -> describeLoss(each.id()) + " " + each.sentence()),
+            describeUnshownLosses().stream())
         .toList();
   }
 
@@ -130,7 +130,7 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
   }
 
   /** The losses that fit into the findings, by partition. */
-  private List<List<OnNode>> shown() {
+  private List<List<OnNode>> shownLossesByPartition() {
     return listed.stream()
         .collect(groupingBy(OnNode::id, LinkedHashMap::new, toList()))
         .values()
@@ -140,14 +140,14 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
         .toList();
   }
 
-  private Optional<String> rest() {
-    long hidden = unlisted + listed.size() - shown().stream().mapToLong(List::size).sum();
+  private Optional<String> describeUnshownLosses() {
+    long hidden = unlisted + listed.size() - shownLossesByPartition().stream().mapToLong(List::size).sum();
     return Optional.of(hidden)
         .filter(count -> count > 0)
         .map(count -> Amounts.countIs(count, "further folder") + " set aside for lost records.");
   }
 
-  private static String what(TopicPartition id) {
+  private static String describeLoss(TopicPartition id) {
     return "%s has lost acknowledged records.".formatted(id);
   }
 
@@ -165,11 +165,11 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
             "Accept the loss in %s, which keeps the files.".formatted(id),
             ShellCommand.of("cluster accept-loss", id.topic() + ":" + id.partition())));
     boolean isOnOneNode = losses.stream().allMatch(each -> each.node() == first.node());
-    return Finding.of(TopicCause.RECORDS_LOST, what(id))
+    return Finding.of(TopicCause.RECORDS_LOST, describeLoss(id))
         .since(losses.stream().mapToLong(each -> each.loss().timeMs()).min())
         .because(first.sentence())
         .details(losses.stream().skip(1).map(OnNode::sentence).toList())
-        .at(isOnOneNode ? OptionalInt.of(first.node()) : OptionalInt.empty())
+        .onNode(isOnOneNode ? OptionalInt.of(first.node()) : OptionalInt.empty())
         .steps(steps);
   }
 }

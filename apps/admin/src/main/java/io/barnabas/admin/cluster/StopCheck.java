@@ -65,12 +65,12 @@ public final class StopCheck {
   static List<String> obstacles(
       ClusterView view, int node, Map<String, Integer> minInsyncReplicas, Harm harm) {
     StopCheck check = new StopCheck(view, node, minInsyncReplicas, harm);
-    check.nodes();
-    check.partitions();
+    check.checkOtherNodes();
+    check.checkPartitions();
     return List.copyOf(check.obstacles);
   }
 
-  private void nodes() {
+  private void checkOtherNodes() {
     if (view.activeController().isEmpty()) {
       obstacles.add("No controller is active.");
     }
@@ -81,12 +81,12 @@ public final class StopCheck {
     if (!away.isEmpty() && harm == Harm.ANY) {
       obstacles.add("The cluster is already missing %s.".formatted(ClusterAdvice.nodes(away)));
     }
-    controllers();
+    checkControllerMajority();
   }
 
-  private void controllers() {
+  private void checkControllerMajority() {
     List<Member> all = view.members().stream().filter(Member::isController).toList();
-    long left = all.stream().filter(each -> each.id() != node && runs(each)).count();
+    long left = all.stream().filter(each -> each.id() != node && isRunning(each)).count();
     int needed = all.size() / 2 + 1;
     if (all.stream().noneMatch(each -> each.id() == node)
         || left >= needed
@@ -104,12 +104,12 @@ public final class StopCheck {
    * Returns whether a controller is running. If there is an active controller, it must also report
    * that controller's metadata lag.
    */
-  private boolean runs(Member controller) {
+  private boolean isRunning(Member controller) {
     return controller.state() == Member.State.OK
         && (view.quorum().state() != QuorumView.State.LED || controller.lag().isPresent());
   }
 
-  private void partitions() {
+  private void checkPartitions() {
     List<String> unavailable = new ArrayList<>();
     List<String> refusing = new ArrayList<>();
     Set<Integer> notCounted = new HashSet<>(Set.of(node));
@@ -122,7 +122,7 @@ public final class StopCheck {
       for (TopicPartitionInfo partition : topic.partitions()) {
         long left =
             partition.isr().stream().filter(each -> !notCounted.contains(each.id())).count();
-        if (left < needed(partition, wanted)) {
+        if (left < requiredOtherInSyncReplicas(partition, wanted)) {
           (left == 0 ? unavailable : refusing).add(topic.name() + "-" + partition.partition());
         }
       }
@@ -137,7 +137,7 @@ public final class StopCheck {
    * Returns how many in-sync replicas a partition must have on other nodes for the node to be
    * stopped; 0 if the stop does not affect the partition.
    */
-  private int needed(TopicPartitionInfo partition, int wanted) {
+  private int requiredOtherInSyncReplicas(TopicPartitionInfo partition, int wanted) {
     int replicas = partition.replicas().size();
     return switch (harm) {
       case ANY -> hasNode(partition.replicas()) ? Math.min(wanted, replicas) : 0;

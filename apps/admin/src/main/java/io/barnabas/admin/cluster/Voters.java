@@ -27,7 +27,7 @@ public final class Voters {
       new RaftVoterEndpoint("CONTROLLER", "unknown.invalid", 1);
 
   private static final long SILENT_MS = 3_000;
-  private static final int MOST_TRIES = 5;
+  private static final int MAX_ATTEMPTS = 5;
   private static final long PAUSE_MS = 1_000;
   private static final long POLL_MS = 200;
 
@@ -40,7 +40,7 @@ public final class Voters {
    * Makes an observer of the quorum a voter. @throws AdminException if the node is not an observer
    */
   public static Change add(Admin admin, int id) {
-    return new Change(id, untilKnown(() -> tryToAdd(admin, id)));
+    return new Change(id, retryOnTimeout(() -> tryToAdd(admin, id)));
   }
 
   private static boolean tryToAdd(Admin admin, int id) {
@@ -65,7 +65,7 @@ public final class Voters {
    * running majority
    */
   public static Change remove(Admin admin, int id) {
-    return new Change(id, untilKnown(() -> tryToRemove(admin, id)));
+    return new Change(id, retryOnTimeout(() -> tryToRemove(admin, id)));
   }
 
   private static boolean tryToRemove(Admin admin, int id) {
@@ -78,7 +78,7 @@ public final class Voters {
     return voter.isPresent();
   }
 
-  public static boolean has(Admin admin, int id) {
+  public static boolean isVoter(Admin admin, int id) {
     return withId(Blocking.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id)
         .isPresent();
   }
@@ -93,7 +93,7 @@ public final class Voters {
   }
 
   /** Says how many voters there are, and how many of them may fail. */
-  public static String tolerance(int voters) {
+  public static String describeFaultTolerance(int voters) {
     int mayFail = (voters - 1) / 2;
     return "The quorum has %s, and %s may fail."
         .formatted(Amounts.count(voters, "voter"), mayFail == 0 ? "none" : mayFail);
@@ -103,14 +103,14 @@ public final class Voters {
    * Returns whether a node is running as an observer of the quorum. Waits up to three seconds for a
    * new fetch from it, because a node that has just stopped also has a recent fetch time.
    */
-  public static boolean observes(Admin admin, int id) {
+  public static boolean isRunningObserver(Admin admin, int id) {
     QuorumInfo quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
-    long beganMs = quorum.voters().stream().mapToLong(Voters::heardMs).max().orElseThrow();
+    long beganMs = quorum.voters().stream().mapToLong(Voters::lastFetchMs).max().orElseThrow();
     for (long waitedMs = 0; waitedMs < SILENT_MS; waitedMs += POLL_MS) {
       Blocking.sleep(POLL_MS);
       quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
       if (withId(quorum.observers(), id)
-          .filter(each -> heardMs(each) > beganMs + POLL_MS)
+          .filter(each -> lastFetchMs(each) > beganMs + POLL_MS)
           .isPresent()) {
         return true;
       }
@@ -124,8 +124,8 @@ public final class Voters {
    */
   private static void checkMajority(QuorumInfo quorum, int leaving) {
     Map<Integer, Long> heardMs = new HashMap<>();
-    quorum.voters().forEach(each -> heardMs.put(each.replicaId(), heardMs(each)));
-    List<Integer> missed = missedWithout(leaving, quorum.leaderId(), heardMs);
+    quorum.voters().forEach(each -> heardMs.put(each.replicaId(), lastFetchMs(each)));
+    List<Integer> missed = silentVotersBlockingRemoval(leaving, quorum.leaderId(), heardMs);
     if (!missed.isEmpty()) {
       throw new AdminException(
           "Without node %s too few controllers would run. First start or remove %s."
@@ -138,7 +138,7 @@ public final class Voters {
    * removal, and otherwise an empty list. @param heardMs the time of each voter's last fetch; -1
    * for never
    */
-  static List<Integer> missedWithout(int leaving, int leader, Map<Integer, Long> heardMs) {
+  static List<Integer> silentVotersBlockingRemoval(int leaving, int leader, Map<Integer, Long> heardMs) {
     long newestMs = Collections.max(heardMs.values());
     List<Integer> silent =
         heardMs.entrySet().stream()
@@ -150,7 +150,7 @@ public final class Voters {
     return 2 * silent.size() >= heardMs.size() - 1 ? silent : List.of();
   }
 
-  private static long heardMs(ReplicaState member) {
+  private static long lastFetchMs(ReplicaState member) {
     return member.lastFetchTimestamp().orElse(-1);
   }
 
@@ -159,12 +159,12 @@ public final class Voters {
    * The change may cost the active controller its leadership, which leaves the outcome unknown, so
    * each attempt must first check whether it is still needed.
    */
-  private static boolean untilKnown(BooleanSupplier change) {
+  private static boolean retryOnTimeout(BooleanSupplier change) {
     for (int tries = 1; ; tries++) {
       try {
         return change.getAsBoolean() || tries > 1;
       } catch (TimeoutException e) {
-        if (tries == MOST_TRIES) {
+        if (tries == MAX_ATTEMPTS) {
           throw e;
         }
         Blocking.sleep(PAUSE_MS);
@@ -179,6 +179,6 @@ public final class Voters {
   private static Optional<ReplicaState> withId(List<ReplicaState> members, int id) {
     return members.stream()
         .filter(each -> each.replicaId() == id)
-        .max(Comparator.comparingLong(Voters::heardMs));
+        .max(Comparator.comparingLong(Voters::lastFetchMs));
   }
 }

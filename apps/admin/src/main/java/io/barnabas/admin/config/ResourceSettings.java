@@ -54,13 +54,13 @@ public record ResourceSettings(ConfigResource resource, String owner) {
    * Converts values with units to the plain numbers that nodes accept: 7d to milliseconds, and
    * 10MiB to bytes.
    */
-  public static Map<String, String> asWanted(Map<String, String> written) {
+  public static Map<String, String> convertUnits(Map<String, String> written) {
     Map<String, String> settings = new LinkedHashMap<>(written);
-    settings.replaceAll(ResourceSettings::asWanted);
+    settings.replaceAll(ResourceSettings::convertUnits);
     return settings;
   }
 
-  private static String asWanted(String name, String value) {
+  private static String convertUnits(String name, String value) {
     if (name.endsWith(".ms")) {
       return Times.duration(value).map(time -> "" + time.toMillis()).orElse(value);
     }
@@ -96,7 +96,7 @@ public record ResourceSettings(ConfigResource resource, String owner) {
    * Returns the settings that are set dynamically on this resource itself rather than inherited, by
    * name.
    */
-  public Map<String, String> own(Admin admin) {
+  public Map<String, String> ownValues(Admin admin) {
     Map<String, String> own = new TreeMap<>();
     for (ConfigEntry entry : entries(admin).values()) {
       if (isOwn(entry)) {
@@ -134,7 +134,7 @@ public record ResourceSettings(ConfigResource resource, String owner) {
   private void alter(
       Admin admin, Map<String, String> set, Collection<String> unset, AlterConfigsOptions options) {
     List<AlterConfigOp> changes = new ArrayList<>();
-    asWanted(set)
+    convertUnits(set)
         .forEach((name, value) ->
             changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
     for (String name : unset) {
@@ -173,17 +173,17 @@ public record ResourceSettings(ConfigResource resource, String owner) {
                 null)));
     for (String name : wanted) {
       if (!all.containsKey(name)) {
-        throw new AdminException(missing(name));
+        throw new AdminException(unknownSettingMessage(name));
       }
     }
     return all.values().stream()
         .filter(entry -> !onlyOwn || isOwn(entry))
         .filter(entry -> wanted.isEmpty() || wanted.contains(entry.name()))
-        .map(entry -> new Setting(entry.name(), value(entry), from(entry)))
+        .map(entry -> new Setting(entry.name(), value(entry), originOf(entry)))
         .toList();
   }
 
-  private String missing(String name) {
+  private String unknownSettingMessage(String name) {
     if (resource.isDefault()) {
       return "The cluster has no value for %s. With --node you see a node's.".formatted(name);
     }
@@ -198,7 +198,7 @@ public record ResourceSettings(ConfigResource resource, String owner) {
     return entry.isSensitive() ? "(hidden)" : String.valueOf(entry.value());
   }
 
-  String from(ConfigEntry entry) {
+  String originOf(ConfigEntry entry) {
     return switch (entry.source()) {
       case DYNAMIC_TOPIC_CONFIG -> "topic";
       case DYNAMIC_GROUP_CONFIG -> "group";

@@ -47,14 +47,14 @@ public record TopicSettingView(
     return new TopicSettingView(
         entry.name(),
         value,
-        settings.from(entry),
+        settings.originOf(entry),
         isOwn,
-        isOwn ? ofNode(entry).orElse(defaultValue) : value,
+        isOwn ? valueInheritedFromNode(entry).orElse(defaultValue) : value,
         defaultValue,
         Objects.requireNonNullElse(entry.documentation(), ""));
   }
 
-  private static Optional<String> ofNode(ConfigEntry entry) {
+  private static Optional<String> valueInheritedFromNode(ConfigEntry entry) {
     return entry.synonyms().stream()
         .filter(it -> it.source() != ConfigSource.DYNAMIC_TOPIC_CONFIG && it.value() != null)
         .findFirst()

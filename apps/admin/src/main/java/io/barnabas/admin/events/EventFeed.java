@@ -85,13 +85,13 @@ public final class EventFeed {
       cluster
           .<Responses<?>>map(ClusterHistory::responses)
           .or(() -> groups)
-          .ifPresent(Responses::orThrow);
+          .ifPresent(Responses::firstOrThrow);
     }
     List<EventList> parts = new ArrayList<>();
-    cluster.ifPresent(history -> parts.add(take(history, follows)));
-    groups.ifPresent(responses -> parts.add(take(responses)));
+    cluster.ifPresent(history -> parts.add(advanceCursorsAndList(history, follows)));
+    groups.ifPresent(responses -> parts.add(advanceCursorsAndList(responses)));
     return new EventList(
-        byTime(parts.stream().map(EventList::events).toList()),
+        mergeByTime(parts.stream().map(EventList::events).toList()),
         parts.stream().anyMatch(EventList::more),
         parts.stream().flatMap(part -> part.unknowns().stream()).distinct().toList());
   }
@@ -118,7 +118,7 @@ public final class EventFeed {
         limit);
   }
 
-  private EventList take(ClusterHistory history, boolean follows) {
+  private EventList advanceCursorsAndList(ClusterHistory history, boolean follows) {
     Optional<EventsReport> report = history.newest();
     report.ifPresent(each -> clusterCursor = Math.max(clusterCursor, each.cursor()));
     List<Unknown> unknowns = new ArrayList<>(history.unknowns());
@@ -135,12 +135,12 @@ public final class EventFeed {
    * Merges the brokers' group events and advances the group cursors. Duplicates are dropped,
    * because during a failover the old and the new coordinator may both report an event.
    */
-  private EventList take(Responses<GroupEventsReport> responses) {
+  private EventList advanceCursorsAndList(Responses<GroupEventsReport> responses) {
     List<GroupEventsReport> all = List.copyOf(responses.byNode().values());
     all.forEach(each -> each.cursor().forEach((id, at) -> groupCursors.merge(id, at, Math::max)));
     Set<Event> seen = new HashSet<>();
     return new EventList(
-        byTime(all.stream().map(it -> it.events().stream().filter(seen::add).toList()).toList()),
+        mergeByTime(all.stream().map(it -> it.events().stream().filter(seen::add).toList()).toList()),
         all.stream().anyMatch(GroupEventsReport::more),
         Unknown.of(responses.missing()));
   }
@@ -149,7 +149,7 @@ public final class EventFeed {
    * Merges lists by time. Each keeps its order, also if its clock went back at a failover: an event
    * counts as no earlier than the one before it.
    */
-  static List<Event> byTime(List<List<Event>> lists) {
+  static List<Event> mergeByTime(List<List<Event>> lists) {
     record Timed(long timeMs, Event event) {}
     List<Timed> all = new ArrayList<>();
     for (List<Event> list : lists) {

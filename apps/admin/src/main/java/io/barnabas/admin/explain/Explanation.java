@@ -140,7 +140,7 @@ public record Explanation(
      * Records missing information. Only a node that did not respond turns a good verdict into
      * "cannot tell"; other gaps, such as a missing ACL, are intended.
      */
-    public Builder gaps(Collection<Unknown> gaps) {
+    public Builder addGaps(Collection<Unknown> gaps) {
       mayHideProblem |= gaps.stream().anyMatch(gap -> gap.reason() == Unknown.Reason.NO_RESPONSE);
       return unknowns(gaps);
     }

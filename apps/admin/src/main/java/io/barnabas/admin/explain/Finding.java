@@ -51,11 +51,11 @@ public record Finding(
     return severity != Severity.NOTE;
   }
 
-  public Finding as(Severity other) {
+  public Finding withSeverity(Severity other) {
     return new Finding(cause, other, what, sinceMs, why, details, steps, node, scope);
   }
 
-  public Finding at(OptionalInt id) {
+  public Finding onNode(OptionalInt id) {
     return new Finding(cause, severity, what, sinceMs, why, details, steps, id, scope);
   }
 

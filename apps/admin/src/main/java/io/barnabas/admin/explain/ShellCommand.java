@@ -29,15 +29,15 @@ public record ShellCommand(String name, List<String> arguments, List<String> opt
   }
 
   public ShellCommand flag(String option) {
-    return with(option);
+    return withOptionWords(option);
   }
 
   public ShellCommand option(String option, Object value) {
     String text = String.valueOf(value);
-    return text.startsWith("-") ? with(option + "=" + text) : with(option, text);
+    return text.startsWith("-") ? withOptionWords(option + "=" + text) : withOptionWords(option, text);
   }
 
-  private ShellCommand with(String... words) {
+  private ShellCommand withOptionWords(String... words) {
     return new ShellCommand(
         name, arguments, Stream.concat(options.stream(), Stream.of(words)).toList());
   }

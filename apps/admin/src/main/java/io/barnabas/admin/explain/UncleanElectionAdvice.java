@@ -44,7 +44,7 @@ public final class UncleanElectionAdvice {
   }
 
   /** Returns whether a step suggests an unclean election. */
-  public static boolean includes(Step step) {
+  public static boolean isUncleanElection(Step step) {
     return step.words().filter(command -> command.name().equals(COMMAND)).isPresent();
   }
 }

@@ -18,31 +18,31 @@ final class GroupErrors {
    *     members
    */
   static <T> T await(String group, KafkaFuture<T> response) {
-    return about(group, () -> Blocking.await(response));
+    return translateErrors(group, () -> Blocking.await(response));
   }
 
   /**
    * Runs requests about a group, and converts the errors for a missing, non-empty or non-consumer
    * group into an {@link AdminException} that names it.
    */
-  static <T> T about(String group, Supplier<T> result) {
+  static <T> T translateErrors(String group, Supplier<T> result) {
     try {
       return result.get();
     } catch (GroupIdNotFoundException e) {
-      throw new AdminException(unknown(group), e);
+      throw new AdminException(noSuchGroupMessage(group), e);
     } catch (GroupNotEmptyException e) {
-      throw new AdminException(hasMembers(group), e);
+      throw new AdminException(hasMembersMessage(group), e);
     } catch (IllegalArgumentException e) {
       // Kafka's client has no exception class of its own for this case.
       throw new AdminException("The members of " + group + " are not consumers.", e);
     }
   }
 
-  static String unknown(String group) {
+  static String noSuchGroupMessage(String group) {
     return "There is no group " + group + ".";
   }
 
-  static String hasMembers(String group) {
+  static String hasMembersMessage(String group) {
     return "The group " + group + " has members: stop them first.";
   }
 }

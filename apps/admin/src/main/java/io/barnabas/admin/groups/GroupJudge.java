@@ -10,7 +10,7 @@ import org.apache.kafka.common.GroupType;
  * which implement it, depend on this package.
  */
 public interface GroupJudge {
-  GroupHealth of(String group, GroupType type, int coordinator, OptionalLong lag);
+  GroupHealth healthOf(String group, GroupType type, int coordinator, OptionalLong lag);
 
   interface Source {
     /** Examines the health of these groups, which must be among those that the query selects. */

@@ -57,7 +57,7 @@ final class GroupLags {
    * Returns a group's total lag in records, or empty if it has no committed offset in a partition
    * with a leader.
    */
-  OptionalLong of(String group) {
+  OptionalLong lagOf(String group) {
     Map<TopicPartition, Long> offsets = committed.getOrDefault(group, Map.of());
     ShareOffsets queue = queues.getOrDefault(group, ShareOffsets.NONE);
     return offsets.keySet().stream()
@@ -67,7 +67,7 @@ final class GroupLags {
   }
 
   private static Map<String, ShareOffsets> queues(Admin admin, List<String> names) {
-    Outcomes<ShareOffsets> responses = ShareOffsets.ask(admin, names);
+    Outcomes<ShareOffsets> responses = ShareOffsets.readAsync(admin, names);
     Map<String, ShareOffsets> queues = new HashMap<>();
     for (String name : names) {
       try {

@@ -90,7 +90,7 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
      */
     int rank(GroupJudge judge) {
       GroupHealth health =
-          judge.of(group(), type(), coordinator, OptionalLong.of(summary.sampledLag()));
+          judge.healthOf(group(), type(), coordinator, OptionalLong.of(summary.sampledLag()));
       return 2 * health.rank() + (health.finding().isPresent() && summary.members() == 0 ? 1 : 0);
     }
   }
@@ -142,7 +142,7 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
     Map<String, GroupType> types = new HashMap<>();
     groups.forEach(each -> types.put(each.group(), each.type()));
     GroupLags lags = new GroupLags(admin, client, types, topic);
-    return groups.stream().map(each -> row(each, lags.of(each.group()), judge)).toList();
+    return groups.stream().map(each -> row(each, lags.lagOf(each.group()), judge)).toList();
   }
 
   private static Row row(Listed listed, OptionalLong lag, GroupJudge judge) {
@@ -158,6 +158,6 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
         summary.trend(),
         summary.lastRebalanceMs(),
         summary.recentRebalances(),
-        judge.of(summary.group(), listed.type(), listed.coordinator(), lag));
+        judge.healthOf(summary.group(), listed.type(), listed.coordinator(), lag));
   }
 }

@@ -81,7 +81,7 @@ final class GroupReader {
       }
     }
     unread = UnreadRecords.read(admin, client, known, topics, before);
-    committed = queue.isPresent() ? before : notOvertaken(before);
+    committed = queue.isPresent() ? before : rereadOffsetsBelowLogStart(before);
   }
 
   /**
@@ -89,7 +89,7 @@ final class GroupReader {
    * Streams deletes records after committing them, so an offset that was read a moment earlier can
    * falsely appear out of range.
    */
-  private Map<TopicPartition, Long> notOvertaken(Map<TopicPartition, Long> before) {
+  private Map<TopicPartition, Long> rereadOffsetsBelowLogStart(Map<TopicPartition, Long> before) {
     List<TopicPartition> overtaken =
         before.keySet().stream()
             .filter(id ->
@@ -170,7 +170,7 @@ final class GroupReader {
     return new QueueView.Partition(
         partition.id(),
         partition.lag().stream().map(lag -> Math.max(0, lag - taken)).findFirst(),
-        hasOldest ? OptionalLong.of(unread.next(partition.id(), committed)) : OptionalLong.empty(),
+        hasOldest ? OptionalLong.of(unread.firstUnreadOffset(partition.id(), committed)) : OptionalLong.empty(),
         hasOldest ? partition.lagMs() : OptionalLong.empty(),
         loaded);
   }
@@ -230,7 +230,7 @@ final class GroupReader {
         .forEach(id ->
             offsets
                 .computeIfAbsent(id.topic(), _ -> new HashMap<>())
-                .put(id.partition(), unread.next(id, committed)));
+                .put(id.partition(), unread.firstUnreadOffset(id, committed)));
     Map<TopicPartition, Long> agesMs = new HashMap<>();
     if (!offsets.isEmpty()) {
       for (RecordTimesQuery.Report leader :

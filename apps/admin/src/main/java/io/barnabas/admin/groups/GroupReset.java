@@ -83,7 +83,7 @@ public record GroupReset(
       ConsumerGroupDescription described = GroupDescriptions.of(admin, group);
       GroupState state = described.groupState();
       if (state != GroupState.EMPTY && state != GroupState.DEAD) {
-        throw new AdminException(GroupErrors.hasMembers(group));
+        throw new AdminException(GroupErrors.hasMembersMessage(group));
       }
       return Optional.of(described.type() == GroupType.SHARE);
     } catch (GroupIdNotFoundException e) {

@@ -63,7 +63,7 @@ public final class GroupTable {
           new Row(
               each,
               lag,
-              node == null ? GroupHealth.UNKNOWN : judge.of(each.group(), each.type(), node, lag)));
+              node == null ? GroupHealth.UNKNOWN : judge.healthOf(each.group(), each.type(), node, lag)));
     }
     return List.copyOf(rows);
   }
@@ -78,7 +78,7 @@ public final class GroupTable {
             .subList(from, Math.min(groups.size(), from + GroupLags.MAX_GROUPS))
             .forEach(each -> some.put(each.group(), each.type()));
         GroupLags read = new GroupLags(admin, client, some, Optional.empty());
-        some.keySet().forEach(group -> lags.put(group, read.of(group)));
+        some.keySet().forEach(group -> lags.put(group, read.lagOf(group)));
       }
     } catch (ApiException e) {
       // The names are worth showing without the lag, of which the remaining rows show a dash.

@@ -98,7 +98,7 @@ public record GroupView(
             admin,
             client,
             reports,
-            GroupErrors.about(name, () -> GroupDescriptions.of(admin, name)))
+            GroupErrors.translateErrors(name, () -> GroupDescriptions.of(admin, name)))
         .view();
   }
 

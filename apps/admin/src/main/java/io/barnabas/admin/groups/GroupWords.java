@@ -34,7 +34,7 @@ public final class GroupWords {
             group.coordinator());
   }
 
-  public static String unfinished(QueueView queue) {
+  public static String describeUnfinishedRecords(QueueView queue) {
     return "%s waiting%s, and %s in flight.%s"
         .formatted(
             Amounts.countIs(queue.waiting(), "record"),
@@ -48,7 +48,7 @@ public final class GroupWords {
                     .formatted(Amounts.countIs(queue.pendingDeadLetters(), "dead letter")));
   }
 
-  public static Optional<String> withoutCommit(GroupView group) {
+  public static Optional<String> describeRecordsWithoutCommit(GroupView group) {
     return Optional.of(group.recordsWithoutCommit())
         .filter(records -> records > 0)
         .map(records ->
@@ -87,14 +87,14 @@ public final class GroupWords {
         consumedPerSecond);
   }
 
-  public static String heldUp(TransactionSummary transaction) {
+  public static String describeBlockingTransaction(TransactionSummary transaction) {
     return "Consumers with isolation.level=read_committed are held up by %s%s: %s."
         .formatted(
             transaction.inWords(),
             transaction.openForMs().isPresent()
                 ? ", open for " + Amounts.duration(transaction.openForMs().getAsLong())
                 : "",
-            Amounts.some(
+            Amounts.abbreviatedList(
                 transaction.holdsUp().stream()
                     .map(it -> Amounts.count(it.records(), "record") + " in " + it.id())
                     .toList()));
@@ -109,13 +109,13 @@ public final class GroupWords {
                     Amounts.seconds(last.durationMs().getAsLong() * 1_000_000), last.generation());
     return "The last rebalance began at %s and %s. %s%s"
         .formatted(
-            Amounts.second(last.timeMs()),
+            Amounts.timestampToSecond(last.timeMs()),
             course,
             last.text().endsWith(".") ? last.text() : last.text() + ".",
             last.late().map(late -> " It waited longest for " + late + ".").orElse(""));
   }
 
-  public static String waitsFor(GroupView.Member member, GroupReport.Awaited awaited) {
+  public static String describeAwaitedMember(GroupView.Member member, GroupReport.Awaited awaited) {
     return "The rebalance waits for %s to %s."
         .formatted(
             name(member),

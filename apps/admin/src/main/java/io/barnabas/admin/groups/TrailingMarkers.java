@@ -36,7 +36,7 @@ final class TrailingMarkers {
    * The maximum number of markers counted per partition, which bounds the requests to a leader.
    * Earlier markers count as records.
    */
-  private static final int MOST_MARKERS = 100;
+  private static final int MAX_MARKERS = 100;
 
   private static final int LIMIT_MS = 3_000;
 
@@ -57,7 +57,7 @@ final class TrailingMarkers {
     for (Node leader : ranges.values().stream().map(Range::leader).collect(Collectors.toSet())) {
       Map<TopicPartition, Range> open = new HashMap<>(ranges);
       open.values().removeIf(range -> !range.leader().equals(leader));
-      for (int markers = 0; markers < MOST_MARKERS && !open.isEmpty(); markers++) {
+      for (int markers = 0; markers < MAX_MARKERS && !open.isEmpty(); markers++) {
         open.keySet().retainAll(endingInMarker(client, leader, open));
         open.replaceAll((_, range) -> new Range(leader, range.from(), range.end() - 1));
         open.keySet().forEach(id -> counts.merge(id, 1L, Long::sum));

@@ -50,8 +50,8 @@ record UnreadRecords(
     known.forEach(id -> topics.add(id.topic()));
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
     List<TopicDescription> described =
-        LedPartitions.existing(admin.describeTopics(topics, options).topicNameValues().values());
-    described.forEach(topic -> add(topic, all, readable));
+        LedPartitions.awaitExistingTopics(admin.describeTopics(topics, options).topicNameValues().values());
+    described.forEach(topic -> collectPartitions(topic, all, readable));
     all.removeIf(id -> !known.contains(id) && !wholeTopics.contains(id.topic()));
     LedPartitions led = LedPartitions.of(admin, described).only(all::contains);
     LedPartitions.Bounds bounds = led.bounds(IsolationLevel.READ_UNCOMMITTED);
@@ -70,7 +70,7 @@ record UnreadRecords(
   }
 
   /** The first offset that a group has yet to read. */
-  long next(TopicPartition id, Map<TopicPartition, Long> committed) {
+  long firstUnreadOffset(TopicPartition id, Map<TopicPartition, Long> committed) {
     return Math.max(starts.getOrDefault(id, 0L), committed.getOrDefault(id, 0L));
   }
 
@@ -83,14 +83,14 @@ record UnreadRecords(
     Long end = ends.get(id);
     return end == null
         ? OptionalLong.empty()
-        : OptionalLong.of(Math.max(0, end - markers.getOrDefault(id, 0L) - next(id, committed)));
+        : OptionalLong.of(Math.max(0, end - markers.getOrDefault(id, 0L) - firstUnreadOffset(id, committed)));
   }
 
   /**
    * Adds the topic's partitions to {@code all}, and to {@code readable} those that have a leader
    * and that the user may read. A fetch of the others would be refused and audited.
    */
-  private static void add(
+  private static void collectPartitions(
       TopicDescription topic, Set<TopicPartition> all, Map<TopicPartition, Node> readable) {
     Set<AclOperation> allowed = topic.authorizedOperations();
     for (TopicPartitionInfo partition : topic.partitions()) {

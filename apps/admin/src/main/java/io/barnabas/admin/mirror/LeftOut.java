@@ -90,7 +90,7 @@ record LeftOut(Admin source, Admin here) {
             new Note(
                 Kind.SETTING,
                 note.subject(),
-                "%s It is set on %s.".formatted(note.sentence(), Amounts.some(names)))));
+                "%s It is set on %s.".formatted(note.sentence(), Amounts.abbreviatedList(names)))));
     return notes;
   }
 

@@ -45,7 +45,7 @@ public record MirrorCheck(
             .toList();
     var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
     List<TopicDescription> topics =
-        LedPartitions.existing(source.describeTopics(names, options).topicNameValues().values());
+        LedPartitions.awaitExistingTopics(source.describeTopics(names, options).topicNameValues().values());
     Set<String> existing = Blocking.await(here.listTopics().names());
     List<String> problems = new ArrayList<>();
     if (isSameCluster(source, here)) {
@@ -54,11 +54,11 @@ public record MirrorCheck(
     if (names.isEmpty()) {
       problems.add("The source shows this user no topic that matches '%s'.".formatted(regex));
     }
-    named("These topics already exist here", topics, it -> existing.contains(it.name()))
+    describeMatchingTopics("These topics already exist here", topics, it -> existing.contains(it.name()))
         .ifPresent(problems::add);
-    named("The source's user lacks Read on these topics", topics, it -> !isReadable(it))
+    describeMatchingTopics("The source's user lacks Read on these topics", topics, it -> !isReadable(it))
         .ifPresent(problems::add);
-    named(
+    describeMatchingTopics(
             "These topics have offline partitions at the source",
             topics,
             it -> !it.partitions().stream().allMatch(Topics::hasLeader))
@@ -70,7 +70,7 @@ public record MirrorCheck(
         CopyEstimate.of(
             source, fetcher, topics.stream().filter(MirrorCheck::isReadable).toList(), limit),
         problems,
-        named(PURGED, topics, it -> it.name().endsWith("-repartition")).stream().toList(),
+        describeMatchingTopics(PURGED, topics, it -> it.name().endsWith("-repartition")).stream().toList(),
         new LeftOut(source, here).find(names));
   }
 
@@ -84,12 +84,12 @@ public record MirrorCheck(
     return allowed == null || allowed.contains(AclOperation.READ);
   }
 
-  private static Optional<String> named(
+  private static Optional<String> describeMatchingTopics(
       String problem, List<TopicDescription> topics, Predicate<TopicDescription> hasIt) {
     List<String> names =
         topics.stream().filter(hasIt).map(TopicDescription::name).sorted().toList();
     return names.isEmpty()
         ? Optional.empty()
-        : Optional.of("%s: %s.".formatted(problem, Amounts.some(names)));
+        : Optional.of("%s: %s.".formatted(problem, Amounts.abbreviatedList(names)));
   }
 }

@@ -153,7 +153,7 @@ public record MirrorView(
    * Returns a view of this mirror that is restricted to one topic, with that topic's lag and
    * stopped partitions.
    */
-  public MirrorView with(Topic only) {
+  public MirrorView restrictedTo(Topic only) {
     return new MirrorView(
         name,
         source,

@@ -26,11 +26,11 @@ import java.util.regex.PatternSyntaxException;
 public record Mirrors(List<MirrorView> mirrors) {
   /**
    * Reads the selected mirrors from all brokers. @throws RuntimeException if no broker reports; see
-   * {@link Responses#orThrow}
+   * {@link Responses#firstOrThrow}
    */
   public static Mirrors read(Reports reports, MirrorsQuery query) {
     Responses<MirrorsReport> responses = reports.askAll(query);
-    MirrorsReport _ = responses.orThrow();
+    MirrorsReport _ = responses.firstOrThrow();
     return of(reports, query, responses);
   }
 
@@ -105,7 +105,7 @@ public record Mirrors(List<MirrorView> mirrors) {
       page =
           reports
               .ask(node, new MirrorsQuery(query.mirror(), query.topic(), topics.getLast().name()))
-              .orThrow();
+              .firstOrThrow();
       topics.addAll(page.topics());
     }
     return new MirrorsReport(first.metadataVersion(), first.mirrors(), topics, false);

@@ -67,9 +67,9 @@ final class PartitionComparison {
     Optional<String> found = Optional.empty();
     next = from;
     while (next < to && found.isEmpty()) {
-      found = step(to);
+      found = compareNextRecord(to);
     }
-    Optional<String> difference = found.or(this::withoutSuccessor).or(() -> ofBounds(promotedAt));
+    Optional<String> difference = found.or(this::findUnexplainedRecord).or(() -> compareLogBounds(promotedAt));
     return new Verification.Partition(
         id,
         from,
@@ -81,16 +81,16 @@ final class PartitionComparison {
         difference);
   }
 
-  private Optional<String> step(long to) {
-    var original = source.log().reader().first(id, next, to);
-    var copy = mirror.log().reader().first(id, next, to);
+  private Optional<String> compareNextRecord(long to) {
+    var original = source.log().reader().firstRecordInRange(id, next, to);
+    var copy = mirror.log().reader().firstRecordInRange(id, next, to);
     long originalOffset = original.map(ConsumerRecord::offset).orElse(to);
     long copyOffset = copy.map(ConsumerRecord::offset).orElse(to);
     next = Math.min(originalOffset, copyOffset);
     if (originalOffset < copyOffset) {
-      return oneSided(original.orElseThrow(), source, mirror);
+      return checkOneSidedRecord(original.orElseThrow(), source, mirror);
     } else if (copyOffset < originalOffset) {
-      return oneSided(copy.orElseThrow(), mirror, source);
+      return checkOneSidedRecord(copy.orElseThrow(), mirror, source);
     } else if (original.isEmpty()) {
       return Optional.empty();
     }
@@ -99,18 +99,18 @@ final class PartitionComparison {
       return Optional.of("The records at offset %s differ.".formatted(next));
     }
     all.update(digest);
-    supersede(original.get());
+    markKeySuperseded(original.get());
     records++;
     next++;
     return Optional.empty();
   }
 
-  private Optional<String> oneSided(
+  private Optional<String> checkOneSidedRecord(
       ConsumerRecord<byte[], byte[]> record, Side having, Side lacking) {
     if (!lacking.log().mayCompact() || record.key() == null) {
       long start = lacking.log().reader().logStartOffset(id);
       if (start <= next) {
-        return Optional.of(only(having, next));
+        return Optional.of(describeOneSidedRecord(having, next));
       }
       next = start;
       return Optional.empty();
@@ -132,7 +132,7 @@ final class PartitionComparison {
     return !source.unmatched().isEmpty() || !mirror.unmatched().isEmpty();
   }
 
-  private void supersede(ConsumerRecord<byte[], byte[]> record) {
+  private void markKeySuperseded(ConsumerRecord<byte[], byte[]> record) {
     if (hasUnmatched() && record.key() != null) {
       long key = keyOf(record);
       compacted += source.unmatched().remove(key) == null ? 0 : 1;
@@ -144,15 +144,15 @@ final class PartitionComparison {
    * Returns a difference if a record that only one side has cannot be explained by compaction. Both
    * logs are first searched beyond the compared range for a later record with its key.
    */
-  private Optional<String> withoutSuccessor() {
+  private Optional<String> findUnexplainedRecord() {
     if (!hasUnmatched()) {
       return Optional.empty();
     }
     for (OffsetReader reader : List.of(source.log().reader(), mirror.log().reader())) {
       long end = reader.endOffset(id);
       for (long offset = next; offset < end && hasUnmatched(); ) {
-        var record = reader.first(id, offset, end);
-        record.ifPresent(this::supersede);
+        var record = reader.firstRecordInRange(id, offset, end);
+        record.ifPresent(this::markKeySuperseded);
         offset = record.map(it -> it.offset() + 1).orElse(end);
       }
     }
@@ -166,14 +166,14 @@ final class PartitionComparison {
     return side.unmatched().values().stream()
         .filter(offset -> offset >= start)
         .min(Long::compare)
-        .map(offset -> only(side, offset));
+        .map(offset -> describeOneSidedRecord(side, offset));
   }
 
-  private static String only(Side side, long offset) {
+  private static String describeOneSidedRecord(Side side, long offset) {
     return "Only the %s has a committed record at offset %s.".formatted(side.name(), offset);
   }
 
-  private Optional<String> ofBounds(OptionalLong promotedAt) {
+  private Optional<String> compareLogBounds(OptionalLong promotedAt) {
     long sourceEnd = source.log().highWatermark();
     long end = promotedAt.orElse(mirror.log().highWatermark());
     if (promotedAt.isPresent() ? end < sourceEnd : end > sourceEnd || end < source.log().start()) {
@@ -192,23 +192,23 @@ final class PartitionComparison {
   }
 
   private byte[] digestOf(ConsumerRecord<byte[], byte[]> record) {
-    add(record.offset());
-    add(record.timestamp());
-    add(record.key());
-    add(record.value());
+    addToDigest(record.offset());
+    addToDigest(record.timestamp());
+    addToDigest(record.key());
+    addToDigest(record.value());
     for (Header header : record.headers()) {
-      add(header.key().getBytes(StandardCharsets.UTF_8));
-      add(header.value());
+      addToDigest(header.key().getBytes(StandardCharsets.UTF_8));
+      addToDigest(header.value());
     }
     return single.digest();
   }
 
-  private void add(long number) {
+  private void addToDigest(long number) {
     single.update(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
   }
 
-  private void add(byte @Nullable [] bytes) {
-    add(bytes == null ? -1 : bytes.length);
+  private void addToDigest(byte @Nullable [] bytes) {
+    addToDigest(bytes == null ? -1 : bytes.length);
     if (bytes != null) {
       single.update(bytes);
     }

@@ -97,7 +97,7 @@ public record Promotion(
           ("The mirror has no copy of %s, so clients would miss those records here. 'barnabas"
                   + " mirror status' says why. To promote only the other topics, name them with"
                   + " --topics.")
-              .formatted(Amounts.some(notCopied)));
+              .formatted(Amounts.abbreviatedList(notCopied)));
     }
     long askedMs = Times.nowMs();
     Map<TopicPartition, MirrorPartition> reported = partitions(reports, view.name());
@@ -171,7 +171,7 @@ public record Promotion(
     long lagMs = 0;
     for (TopicPartition id : partitions) {
       MirrorPartition led = reported.get(id);
-      if (led == null || !knowsLagMs(led)) {
+      if (led == null || !hasReliableLagMs(led)) {
         return Optional.empty();
       }
       lagMs = Math.max(lagMs, led.copy().orElseThrow().lagMs());
@@ -183,7 +183,7 @@ public record Promotion(
    * Returns whether the leader's lag in time is reliable. A new leader that has taken over a
    * lagging copy counts the lag only from its election, until it has copied something itself.
    */
-  private static boolean knowsLagMs(MirrorPartition led) {
+  private static boolean hasReliableLagMs(MirrorPartition led) {
     return led.lagRecords().isPresent()
         && led.copy()
             .filter(it -> it.copiedBytes() > 0 || it.sourceEndOffset() == led.highWatermark())
@@ -269,7 +269,7 @@ public record Promotion(
               /* keepsUnresolved= */ isForced && !options.abortsUnresolved()));
     }
     String said = "";
-    for (Optional<String> wait = waitsFor(reports); wait.isPresent(); wait = waitsFor(reports)) {
+    for (Optional<String> wait = describeRemainingWait(reports); wait.isPresent(); wait = describeRemainingWait(reports)) {
       if (Duration.ofNanos(Times.nanos() - beganNanos).compareTo(limit) > 0) {
         throw new AdminException(
             "%s The promotion goes on: repeat this command to wait longer%s."
@@ -282,10 +282,10 @@ public record Promotion(
       Blocking.sleep(PAUSE_MS);
     }
     // A leader with older metadata would still refuse producers.
-    long newest = versions(reports).stream().max(Long::compare).orElse(0L);
+    long newest = brokerMetadataVersions(reports).stream().max(Long::compare).orElse(0L);
     List<Long> _ =
         ControllerRequests.awaitEffect(
-            () -> versions(reports), all -> all.stream().allMatch(it -> it >= newest));
+            () -> brokerMetadataVersions(reports), all -> all.stream().allMatch(it -> it >= newest));
     return new Promotion(
         mirror,
         isForced,
@@ -313,7 +313,7 @@ public record Promotion(
    * Returns a sentence on what the promotion still waits for, or empty once all topics are
    * promoted. Throws if it was cancelled.
    */
-  private Optional<String> waitsFor(Reports reports) {
+  private Optional<String> describeRemainingWait(Reports reports) {
     MirrorView view = Mirrors.named(reports, mirror);
     Set<String> left = new TreeSet<>(topics);
     view.promoted().forEach(it -> left.remove(it.name()));
@@ -322,7 +322,7 @@ public record Promotion(
     }
     if (view.topics().stream().noneMatch(it -> it.isPromoting() && left.contains(it.name()))) {
       throw new AdminException(
-          "The promotion of %s was called off.".formatted(Amounts.some(List.copyOf(left))));
+          "The promotion of %s was called off.".formatted(Amounts.abbreviatedList(List.copyOf(left))));
     }
     String why =
         view.notes().stream()
@@ -337,7 +337,7 @@ public record Promotion(
         "%s not writable yet.%s".formatted(Amounts.countIs(left.size(), "topic"), why));
   }
 
-  private List<Long> versions(Reports reports) {
+  private List<Long> brokerMetadataVersions(Reports reports) {
     List<Integer> unfenced =
         reports.brokers().stream().filter(it -> !it.isFenced()).map(Node::id).toList();
     return reports.ask(unfenced, Mirrors.query(mirror)).byNode().values().stream()

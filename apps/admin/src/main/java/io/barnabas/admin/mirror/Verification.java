@@ -131,7 +131,7 @@ public record Verification(
     static Logs read(Clients clients, String topic) {
       Admin admin = clients.admin();
       List<TopicDescription> found =
-          LedPartitions.existing(admin.describeTopics(List.of(topic)).topicNameValues().values());
+          LedPartitions.awaitExistingTopics(admin.describeTopics(List.of(topic)).topicNameValues().values());
       LedPartitions led = LedPartitions.of(admin, found);
       TopicConfigs configs = TopicConfigs.read(admin, List.of(topic));
       return new Logs(
@@ -139,7 +139,7 @@ public record Verification(
           found.stream().mapToInt(it -> it.partitions().size()).sum(),
           configs.byTopic().isEmpty() || configs.hasPolicy(topic, "compact"),
           led.bounds(IsolationLevel.READ_COMMITTED),
-          led.ends(IsolationLevel.READ_UNCOMMITTED));
+          led.endOffsets(IsolationLevel.READ_UNCOMMITTED));
     }
 
     Optional<PartitionComparison.Log> of(TopicPartition id) {

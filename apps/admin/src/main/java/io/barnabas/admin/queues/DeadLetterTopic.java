@@ -28,7 +28,7 @@ public final class DeadLetterTopic {
    * DescribeConfigs on the group.
    */
   public static Optional<String> of(Admin admin, String group) {
-    return Optional.ofNullable(ResourceSettings.ofGroup(group).own(admin).get(SETTING))
+    return Optional.ofNullable(ResourceSettings.ofGroup(group).ownValues(admin).get(SETTING))
         .map(String::strip)
         .filter(name -> !name.isEmpty());
   }

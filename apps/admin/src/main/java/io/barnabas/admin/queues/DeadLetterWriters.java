@@ -49,7 +49,7 @@ final class DeadLetterWriters {
         // With allow.everyone.if.no.acl.found, any user may write to a topic without ACLs.
         return ofSource.isEmpty();
       }
-      return writes(ofLetters, AclPermissionType.ALLOW).allMatch(it -> mayWrite(it, ofSource));
+      return writeAcls(ofLetters, AclPermissionType.ALLOW).allMatch(it -> mayWrite(it, ofSource));
     } catch (SecurityDisabledException _) {
       return true;
     } catch (ClusterAuthorizationException _) {
@@ -66,9 +66,9 @@ final class DeadLetterWriters {
   }
 
   private static boolean mayWrite(AccessControlEntry writer, List<AccessControlEntry> acls) {
-    return writes(acls, AclPermissionType.DENY)
+    return writeAcls(acls, AclPermissionType.DENY)
             .noneMatch(it -> includes(it, writer) || includes(writer, it))
-        && writes(acls, AclPermissionType.ALLOW)
+        && writeAcls(acls, AclPermissionType.ALLOW)
             .anyMatch(it ->
                 includes(it, writer) && (it.host().equals("*") || it.host().equals(writer.host())));
   }
@@ -77,7 +77,7 @@ final class DeadLetterWriters {
     return wide.principal().equals("User:*") || wide.principal().equals(narrow.principal());
   }
 
-  private static Stream<AccessControlEntry> writes(
+  private static Stream<AccessControlEntry> writeAcls(
       List<AccessControlEntry> acls, AclPermissionType permission) {
     return acls.stream()
         .filter(it -> it.permissionType() == permission)

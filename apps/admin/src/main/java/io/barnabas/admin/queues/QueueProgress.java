@@ -33,7 +33,7 @@ public record QueueProgress(
     boolean isComplete) {
 
   public static QueueProgress read(Admin admin, Reports reports, String group) {
-    Outcomes<ShareOffsets> stored = ShareOffsets.ask(admin, List.of(group));
+    Outcomes<ShareOffsets> stored = ShareOffsets.readAsync(admin, List.of(group));
     Responses<QueuesReport> responses = reports.askAll(new QueuesQuery(Optional.of(group), false));
     // While a leader moves, two nodes may report a partition.
     Map<TopicPartition, QueuePartition> loaded =

@@ -217,10 +217,10 @@ public final class Redriver {
     long next = range.from();
     saved.put(id, next);
     // If the progress cannot be saved, this fails before a record is sent.
-    save(id, next);
+    saveProgress(id, next);
     try {
       while (next < range.until() && !isOver) {
-        Optional<DeadLetter> letter = letters.first(id, next, range.until()).map(DeadLetter::new);
+        Optional<DeadLetter> letter = letters.firstRecordInRange(id, next, range.until()).map(DeadLetter::new);
         if (letter.isEmpty()) {
           next = range.until();
           break;
@@ -229,7 +229,7 @@ public final class Redriver {
         boolean isSent = letter.get().isOf(group) && send(id, next, sources.restore(letter.get()));
         next++;
         if (isSent && records % MAX_UNSAVED_RECORDS == 0) {
-          save(id, next);
+          saveProgress(id, next);
         }
         isOver = scope.isOver().getAsBoolean();
       }
@@ -239,7 +239,7 @@ public final class Redriver {
     } catch (KafkaException | AdminException e) {
       stops.add(new Redrive.Unsent(id, next, ErrorMessages.of(e)));
     }
-    save(id, next);
+    saveProgress(id, next);
     if (next > range.from()) {
       passed.add(new Range(range.partition(), range.from(), next));
     }
@@ -267,12 +267,12 @@ public final class Redriver {
     };
   }
 
-  private void save(TopicPartition id, long next) {
+  private void saveProgress(TopicPartition id, long next) {
     if (producer.isEmpty()) {
       return;
     }
     try {
-      requireUnmoved(id);
+      requireProgressUnchanged(id);
       Blocking.await(admin.alterShareGroupOffsets(progressGroup, Map.of(id, next)).all());
       saved.put(id, next);
     } catch (KafkaException e) {
@@ -292,7 +292,7 @@ public final class Redriver {
    * protocol has no lock for this, so two redrives can begin together; the one that saves later
    * stops, which bounds the duplicates.
    */
-  private void requireUnmoved(TopicPartition id) {
+  private void requireProgressUnchanged(TopicPartition id) {
     ShareOffsets progress = ShareOffsets.read(admin, progressGroup, Set.of(id));
     long stored = progress.starts().getOrDefault(id, 0L);
     if (progress.partitions().contains(id) && stored != saved.getOrDefault(id, 0L)) {

@@ -31,11 +31,11 @@ public record ShareOffsets(
    * Starts to read the stored offsets of all partitions of these share groups, without waiting. A
    * missing group has no offsets.
    */
-  public static Outcomes<ShareOffsets> ask(Admin admin, Collection<String> groups) {
-    return ask(admin, groups, new ListShareGroupOffsetsSpec());
+  public static Outcomes<ShareOffsets> readAsync(Admin admin, Collection<String> groups) {
+    return readAsync(admin, groups, new ListShareGroupOffsetsSpec());
   }
 
-  private static Outcomes<ShareOffsets> ask(
+  private static Outcomes<ShareOffsets> readAsync(
       Admin admin, Collection<String> groups, ListShareGroupOffsetsSpec spec) {
     Map<String, ListShareGroupOffsetsSpec> specs = new HashMap<>();
     groups.forEach(group -> specs.put(group, spec));
@@ -50,11 +50,11 @@ public record ShareOffsets(
   }
 
   public static ShareOffsets read(Admin admin, String group) {
-    return ask(admin, List.of(group)).await(group);
+    return readAsync(admin, List.of(group)).await(group);
   }
 
   static ShareOffsets read(Admin admin, String group, Set<TopicPartition> wanted) {
-    return ask(admin, List.of(group), new ListShareGroupOffsetsSpec().topicPartitions(wanted))
+    return readAsync(admin, List.of(group), new ListShareGroupOffsetsSpec().topicPartitions(wanted))
         .await(group);
   }
 

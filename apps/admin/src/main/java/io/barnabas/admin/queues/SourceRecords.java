@@ -93,16 +93,16 @@ final class SourceRecords {
         scope.trustedTopics().contains(id.topic()) || writers.allMayWriteTo(id.topic());
     // A subscription needs only Describe. A start offset shows that a member was allowed to read.
     if (!isTrusted && !offsets.starts().containsKey(id)) {
-      throw unverified(id, "the group has no start offset for " + id);
+      throw possiblyForgedException(id, "the group has no start offset for " + id);
     }
     if (letter.isCopy()) {
       return isTrusted
-          ? checked(
+          ? restoreUnlessAborted(
               letter.transaction(),
               source,
               isSameTopic,
-              resent(id, letter.record(), letter.ownHeaders()))
-          : verified(letter, source);
+              toProducerRecord(id, letter.record(), letter.ownHeaders()))
+          : restoreFromVerifiedSource(letter, source);
     }
     String notCopied = "Its key and value were not copied, and ";
     if (!isSameTopic) {
@@ -110,39 +110,39 @@ final class SourceRecords {
     }
     Optional<String> transaction = isTrusted ? letter.transaction() : UNKNOWN_TRANSACTION;
     return read(source)
-        .map(record -> checked(transaction, source, true, resent(id, record, record.headers())))
+        .map(record -> restoreUnlessAborted(transaction, source, true, toProducerRecord(id, record, record.headers())))
         .orElseGet(() ->
             new Lost(notCopied + "%s no longer has offset %s.".formatted(id, source.offset())));
   }
 
   private Optional<ConsumerRecord<byte[], byte[]>> read(DeadLetter.Source source) {
     long end = Math.min(source.offset() + 1, ends.computeIfAbsent(source.id(), reader::endOffset));
-    return reader.first(source.id(), source.offset(), end);
+    return reader.firstRecordInRange(source.id(), source.offset(), end);
   }
 
   /**
    * Restores the record for a dead letter that may be forged, using only the source partition's
    * data. Throws unless the source record has the same key and value.
    */
-  private Outcome verified(DeadLetter letter, DeadLetter.Source source) {
+  private Outcome restoreFromVerifiedSource(DeadLetter letter, DeadLetter.Source source) {
     TopicPartition id = source.id();
     ConsumerRecord<byte[], byte[]> record;
     try {
       record =
           read(source)
               .orElseThrow(() ->
-                  unverified(id, "%s does not have offset %s".formatted(id, source.offset())));
+                  possiblyForgedException(id, "%s does not have offset %s".formatted(id, source.offset())));
     } catch (TopicAuthorizationException _) {
-      throw unverified(id, "comparing it with its source needs Read on " + id.topic());
+      throw possiblyForgedException(id, "comparing it with its source needs Read on " + id.topic());
     }
     if (!Arrays.equals(record.key(), letter.record().key())
         || !Arrays.equals(record.value(), letter.record().value())) {
-      throw unverified(id, "it differs from offset %s of %s".formatted(source.offset(), id));
+      throw possiblyForgedException(id, "it differs from offset %s of %s".formatted(source.offset(), id));
     }
-    return checked(UNKNOWN_TRANSACTION, source, true, resent(id, record, record.headers()));
+    return restoreUnlessAborted(UNKNOWN_TRANSACTION, source, true, toProducerRecord(id, record, record.headers()));
   }
 
-  private AdminException unverified(TopicPartition id, String why) {
+  private AdminException possiblyForgedException(TopicPartition id, String why) {
     return new AdminException(
         ("The dead letter could be forged: %s, and the ACLs that you can see do not rule out a"
                 + " writer that may not write to %s. If you trust all writers of the dead letter"
@@ -157,7 +157,7 @@ final class SourceRecords {
    * Returns the record as restored, unless its original transaction was or may have been aborted. A
    * redrive sends outside any transaction, so an aborted record would become committed.
    */
-  private Outcome checked(
+  private Outcome restoreUnlessAborted(
       Optional<String> transaction,
       DeadLetter.Source source,
       boolean isSameTopic,
@@ -181,7 +181,7 @@ final class SourceRecords {
     };
   }
 
-  private static ProducerRecord<byte[], byte[]> resent(
+  private static ProducerRecord<byte[], byte[]> toProducerRecord(
       TopicPartition id, ConsumerRecord<byte[], byte[]> content, Iterable<Header> headers) {
     return new ProducerRecord<>(
         id.topic(), id.partition(), content.key(), content.value(), headers);
@@ -203,7 +203,7 @@ final class SourceRecords {
 
   private Optional<TopicDescription> describe(String name) {
     if (!topics.containsKey(name)) {
-      LedPartitions.existing(admin.describeTopics(List.of(name)).topicNameValues().values())
+      LedPartitions.awaitExistingTopics(admin.describeTopics(List.of(name)).topicNameValues().values())
           .forEach(topic -> {
             refuseCompacted(name);
             topics.put(name, topic);

@@ -49,11 +49,11 @@ final class SourceTransactions {
 
   private Verdict read(TopicPartition id, long offset) {
     boolean isStable = offset < stableEnds.computeIfAbsent(id, committed::endOffset);
-    if (isStable && committed.first(id, offset, offset + 1).isPresent()) {
+    if (isStable && committed.firstRecordInRange(id, offset, offset + 1).isPresent()) {
       return Verdict.COMMITTED;
     }
     long end = Math.min(offset + 1, ends.computeIfAbsent(id, uncommitted::endOffset));
-    if (uncommitted.first(id, offset, end).isEmpty()) {
+    if (uncommitted.firstRecordInRange(id, offset, end).isEmpty()) {
       return Verdict.UNKNOWN;
     }
     if (!isStable) {

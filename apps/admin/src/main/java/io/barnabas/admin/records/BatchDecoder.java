@@ -42,7 +42,7 @@ final class BatchDecoder implements Closeable {
   }
 
   /** Returns whether the batch can be decompressed with blocks of at most {@code maxBytes}. */
-  static boolean fits(RecordBatch batch, ByteBuffer bytes, int maxBytes) {
+  static boolean canDecompressWithin(RecordBatch batch, ByteBuffer bytes, int maxBytes) {
     return Decompression.largestBlockBytes(batch.compressionType(), records(bytes)) <= maxBytes;
   }
 

@@ -51,7 +51,7 @@ public final class BoundedLookup implements RecordLookup {
 
   @Override
   public long endOffset(TopicPartition id) {
-    Long end = LedPartitions.find(admin, Set.of(id)).ends(isolation).get(id);
+    Long end = LedPartitions.find(admin, Set.of(id)).endOffsets(isolation).get(id);
     if (end == null) {
       throw new AdminException("%s is deleted, or has no leader.".formatted(id));
     }
@@ -59,7 +59,7 @@ public final class BoundedLookup implements RecordLookup {
   }
 
   @Override
-  public Optional<ConsumerRecord<byte[], byte[]>> first(TopicPartition id, long from, long end) {
+  public Optional<ConsumerRecord<byte[], byte[]>> firstRecordInRange(TopicPartition id, long from, long end) {
     if (!partition.equals(Optional.of(id)) || from < fromOffset || from > nextOffset) {
       partition = Optional.of(id);
       nextOffset = from;

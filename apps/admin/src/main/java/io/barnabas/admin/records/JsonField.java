@@ -71,9 +71,9 @@ final class JsonField {
    * Returns whether the JSON document meets this condition, and reads only up to the first match.
    * Returns false for bytes that are not JSON.
    */
-  boolean isIn(byte[] json) {
+  boolean matches(byte[] json) {
     try (JsonParser parser = FACTORY.createParser(json)) {
-      return parser.nextToken() != null && isBelow(parser, 0);
+      return parser.nextToken() != null && matchesBelow(parser, 0);
     } catch (IOException e) {
       return false;
     }
@@ -83,7 +83,7 @@ final class JsonField {
    * Returns whether the parser's current object or array has a matching field at the rest of the
    * path, from {@code pathIndex} on. Without a match, the whole value is consumed.
    */
-  private boolean isBelow(JsonParser parser, int pathIndex) throws IOException {
+  private boolean matchesBelow(JsonParser parser, int pathIndex) throws IOException {
     if (!parser.currentToken().isStructStart()) {
       return false;
     }
@@ -97,7 +97,7 @@ final class JsonField {
       if (path.startsWith(name, pathIndex)
           && (end == path.length()
               ? isWanted(parser)
-              : path.charAt(end) == '.' && isBelow(parser, end + 1))) {
+              : path.charAt(end) == '.' && matchesBelow(parser, end + 1))) {
         return true;
       }
       parser.skipChildren();

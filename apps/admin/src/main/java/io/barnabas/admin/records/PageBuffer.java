@@ -50,7 +50,7 @@ final class PageBuffer {
    * Returns whether this number of records with this total size fits on one page. A single record
    * always fits.
    */
-  boolean holds(int someRecords, long theirBytes) {
+  boolean fitsOnPage(int someRecords, long theirBytes) {
     return someRecords <= 1
         || (someRecords <= limits.records() && theirBytes <= PageLimits.MAX_PAGE_BYTES);
   }
@@ -73,7 +73,7 @@ final class PageBuffer {
         new Entry(record, own.isEmpty() ? rank : Math.max(rank, own.getLast().rank()), giveBack));
     records++;
     bytes += record.heapBytes();
-    while (!holds(records, bytes)) {
+    while (!fitsOnPage(records, bytes)) {
       removeLast();
     }
   }

@@ -27,9 +27,9 @@ public record PageLimits(int records, int fieldBytes, long scanBytes) {
     check("The bytes that one call scans", scanBytes, MAX_SCAN_BYTES);
   }
 
-  private static void check(String subject, long number, long most) {
-    if (number < 1 || number > most) {
-      throw new InvalidArgumentException("%s must be from 1 to %s.".formatted(subject, most));
+  private static void check(String subject, long number, long max) {
+    if (number < 1 || number > max) {
+      throw new InvalidArgumentException("%s must be from 1 to %s.".formatted(subject, max));
     }
   }
 }

@@ -91,7 +91,7 @@ final class PartitionScan {
     isPaused = true;
   }
 
-  private void offer(Match match, Position before) {
+  private void addToPage(Match match, Position before) {
     page.add(match.record(), () -> pauseAt(before));
   }
 
@@ -109,7 +109,7 @@ final class PartitionScan {
             nextFetchBytes(),
             match -> {
               Scanned before = start.scanned().plus(match.before());
-              offer(match, new Position(match.offset(), start.to(), before));
+              addToPage(match, new Position(match.offset(), start.to(), before));
               return !isPaused;
             });
     if (!isPaused) {
@@ -141,16 +141,16 @@ final class PartitionScan {
     window = isSmall ? Math.min(MAX_WINDOW_OFFSETS, GROWTH * offsets) : Math.max(1, offsets / 2);
     position =
         last.dropped
-            .map(match -> behind(match, start, all))
+            .map(match -> positionAtMatch(match, start, all))
             .orElse(new Position(start.from(), start.to() - offsets, all));
     while (!isPaused && !last.matches.isEmpty()) {
       Match match = last.matches.removeLast();
-      offer(match, behind(match, start, all));
+      addToPage(match, positionAtMatch(match, start, all));
     }
   }
 
   /** The position of a backward scan whose next record is this match. */
-  private static Position behind(Match match, Position start, Scanned withWindow) {
+  private static Position positionAtMatch(Match match, Position start, Scanned withWindow) {
     return new Position(start.from(), match.offset() + 1, withWindow.minus(match.after()));
   }
 
@@ -164,7 +164,7 @@ final class PartitionScan {
       ScannedRecord record = page.truncate(match.record());
       matches.add(new Match(record, match.before(), match.after()));
       bytes += record.heapBytes();
-      while (!page.holds(matches.size() - 1, bytes - record.heapBytes())) {
+      while (!page.fitsOnPage(matches.size() - 1, bytes - record.heapBytes())) {
         dropped = Optional.of(matches.removeFirst());
         bytes -= dropped.get().record().heapBytes();
       }

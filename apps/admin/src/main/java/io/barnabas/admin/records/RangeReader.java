@@ -23,7 +23,7 @@ final class RangeReader {
    * budget. Each page looks its schemas up again, so a slow registry would otherwise keep the scan
    * from advancing.
    */
-  private static final int EXCUSED_LOOKUPS = 10;
+  private static final int MAX_UNTIMED_LOOKUPS = 10;
 
   /**
    * The fetcher, filter, decoder and limits that the readers of all partitions share for one page.
@@ -98,7 +98,7 @@ final class RangeReader {
       // The batch's last offset is in the response, which was not read.
       case TopicFetcher.TooLarge() -> tooLarge += skipTo(next + 1);
       case TopicFetcher.Unavailable(String reason) -> {
-        context.budget().excuseWait();
+        context.budget().excludeTimeSinceLastCheck();
         return Optional.of(reason);
       }
     }
@@ -137,7 +137,7 @@ final class RangeReader {
         markers += skip(batch);
       } else if (batch.isTransactional() && abortedProducers.contains(batch.producerId())) {
         aborted += skip(batch);
-      } else if (!BatchDecoder.fits(batch, batchBytes, context.maxRecordBytes())) {
+      } else if (!BatchDecoder.canDecompressWithin(batch, batchBytes, context.maxRecordBytes())) {
         tooLarge += skip(batch);
       } else if (!readRecords(batch, batchBytes, matches)) {
         return;
@@ -162,14 +162,14 @@ final class RangeReader {
         if (record.kept().offset() >= next) {
           skipTo(record.kept().offset());
           if (isDone()
-              || !offer(record, decoder.recordBytes(), matches)
+              || !offerIfMatching(record, decoder.recordBytes(), matches)
               || context.budget().isOverdue()) {
             return false;
           }
         }
       }
     } catch (IOException e) {
-      throw unreadable(batch, e);
+      throw corruptBatchException(batch, e);
     }
     skipTo(batch.nextOffset());
     return true;
@@ -181,18 +181,18 @@ final class RangeReader {
       return new BatchDecoder(
           partition, (DefaultRecordBatch) batch, batchBytes, context.maxRecordBytes());
     } catch (KafkaException e) {
-      throw unreadable(batch, e);
+      throw corruptBatchException(batch, e);
     }
   }
 
-  private AdminException unreadable(RecordBatch batch, Exception cause) {
+  private AdminException corruptBatchException(RecordBatch batch, Exception cause) {
     return new AdminException(
         "The batch at offset %s of %s is corrupt: check its files with 'barnabas log verify'."
             .formatted(batch.baseOffset(), partition),
         cause);
   }
 
-  private boolean offer(ScannedRecord record, int recordBytes, Predicate<Match> matches) {
+  private boolean offerIfMatching(ScannedRecord record, int recordBytes, Predicate<Match> matches) {
     long lookups = context.decoder().lookups();
     ReadableRecord readable = context.decoder().read(record.kept());
     Optional<ScannedRecord> match =
@@ -203,8 +203,8 @@ final class RangeReader {
             : Optional.empty();
     if (readable.wasDecoded()
         && context.decoder().lookups() > lookups
-        && lookups < EXCUSED_LOOKUPS) {
-      context.budget().excuseWait();
+        && lookups < MAX_UNTIMED_LOOKUPS) {
+      context.budget().excludeTimeSinceLastCheck();
     } else if (readable.wasDecoded()) {
       // A few bytes can take long to decode.
       context.budget().checkTime();
@@ -212,15 +212,15 @@ final class RangeReader {
     if (match.isEmpty()) {
       partlySearched += record.isWhole() ? 0 : 1;
       undecoded += record.isWhole() && readable.problem().isPresent() ? 1 : 0;
-      count(recordBytes);
+      countRecord(recordBytes);
       return true;
     }
     Scanned before = scanned();
-    count(recordBytes);
+    countRecord(recordBytes);
     return matches.test(new Match(match.get(), before, scanned()));
   }
 
-  private void count(int recordBytes) {
+  private void countRecord(int recordBytes) {
     next++;
     records++;
     bytes += recordBytes;

@@ -54,7 +54,7 @@ public record ReadSample(long offsets, long bytes, double bytesPerSecond) {
   }
 
   /** Estimates the size in bytes of this many offsets from the sample's average. */
-  public long bytesOf(long count) {
+  public long estimateBytesOf(long count) {
     return Math.round((double) count * bytes / Math.max(1, offsets));
   }
 }

@@ -87,7 +87,7 @@ public final class RecordFilter {
             .flatMap(Decoded::json)
             .map(json -> json.getBytes(UTF_8))
             .or(() -> Optional.ofNullable(record.raw().value()))
-            .filter(field::isIn)
+            .filter(field::matches)
             .isPresent();
   }
 

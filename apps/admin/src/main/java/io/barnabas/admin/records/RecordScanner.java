@@ -87,7 +87,7 @@ public final class RecordScanner implements Closeable {
     last.ifPresent(it -> Topics.requireSame(topic, it.topicId()));
     Set<TopicPartition> chosen = choose(topic, request);
     Map<Integer, Range> known = last.isPresent() ? last.get().ranges() : Map.of();
-    LedPartitions led = led(topic, chosen);
+    LedPartitions led = partitionsWithLeader(topic, chosen);
     SortedMap<Integer, Range> ranges = ScanRanges.read(led, request, chosen, known);
 
     PageBuffer page = new PageBuffer(limits, request.order() == Order.NEWEST_FIRST);
@@ -98,18 +98,18 @@ public final class RecordScanner implements Closeable {
         scans.add(
             new PartitionScan(context, new TopicPartition(topic.name(), number), range, page)));
     int first = last.map(ScanCursor::nextPartition).orElse(0);
-    int next = takeTurns(scans, first, request.order(), budget);
+    int next = scanRoundRobin(scans, first, request.order(), budget);
 
     Scanned scanned = last.map(ScanCursor::scanned).orElse(Scanned.NOTHING);
     for (PartitionScan scan : scans) {
       scanned = scanned.plus(scan.scanned());
       ranges.put(scan.partition(), scan.range());
     }
-    List<String> unavailable = unavailable(topic, chosen, ranges.keySet(), scans);
-    Stop stop = stop(scans, page, !unavailable.isEmpty());
+    List<String> unavailable = describeUnavailablePartitions(topic, chosen, ranges.keySet(), scans);
+    Stop stop = stopReason(scans, page, !unavailable.isEmpty());
     List<String> warnings = new ArrayList<>(unavailable);
     warnings.addAll(scanned.warnings());
-    undecoded(scanned).ifPresent(warnings::add);
+    describeUndecodedRecords(scanned).ifPresent(warnings::add);
     long unvisited = scans.stream().filter(PartitionScan::isUnvisited).count();
     if (unvisited > 0 && page.hasOverflowed()) {
       warnings.add(
@@ -132,7 +132,7 @@ public final class RecordScanner implements Closeable {
         warnings);
   }
 
-  private Optional<String> undecoded(Scanned scanned) {
+  private Optional<String> describeUndecodedRecords(Scanned scanned) {
     return scanned.undecoded() == 0
         ? Optional.empty()
         : Optional.of(
@@ -152,7 +152,7 @@ public final class RecordScanner implements Closeable {
     return chosen;
   }
 
-  private LedPartitions led(TopicDescription topic, Set<TopicPartition> chosen) {
+  private LedPartitions partitionsWithLeader(TopicDescription topic, Set<TopicPartition> chosen) {
     return LedPartitions.of(admin, List.of(topic)).only(chosen::contains);
   }
 
@@ -166,7 +166,7 @@ public final class RecordScanner implements Closeable {
    * Advances the partitions' scans round-robin, beginning with partition {@code first}, until the
    * budget is spent or none can continue. Returns the partition that goes first on the next page.
    */
-  private static int takeTurns(
+  private static int scanRoundRobin(
       List<PartitionScan> scans, int first, Order order, ScanBudget budget) {
     Deque<PartitionScan> turns = new ArrayDeque<>();
     scans.stream().filter(scan -> scan.partition() >= first).forEach(turns::add);
@@ -185,7 +185,7 @@ public final class RecordScanner implements Closeable {
     return turns.isEmpty() ? 0 : turns.getFirst().partition();
   }
 
-  private static Stop stop(List<PartitionScan> scans, PageBuffer page, boolean hasUnavailable) {
+  private static Stop stopReason(List<PartitionScan> scans, PageBuffer page, boolean hasUnavailable) {
     if (scans.stream().anyMatch(PartitionScan::canStep)) {
       return Stop.SCAN_LIMIT;
     }
@@ -196,7 +196,7 @@ public final class RecordScanner implements Closeable {
   }
 
   /** One sentence for each reason why partitions cannot be read. */
-  private List<String> unavailable(
+  private List<String> describeUnavailablePartitions(
       TopicDescription topic,
       Set<TopicPartition> chosen,
       Set<Integer> withRange,
@@ -219,7 +219,7 @@ public final class RecordScanner implements Closeable {
     reasons.forEach(
         (number, it) -> byReason.computeIfAbsent(it, _ -> new ArrayList<>()).add(number));
     return byReason.entrySet().stream()
-        .map(each -> "%s cannot be read now: %s.".formatted(named(each.getValue()), each.getKey()))
+        .map(each -> "%s cannot be read now: %s.".formatted(formatPartitions(each.getValue()), each.getKey()))
         .toList();
   }
 
@@ -236,8 +236,8 @@ public final class RecordScanner implements Closeable {
         .orElse(NO_RESPONSE);
   }
 
-  private static String named(List<Integer> partitions) {
-    return (partitions.size() == 1 ? "Partition " : "Partitions ") + Amounts.some(partitions);
+  private static String formatPartitions(List<Integer> partitions) {
+    return (partitions.size() == 1 ? "Partition " : "Partitions ") + Amounts.abbreviatedList(partitions);
   }
 
   /**
@@ -248,9 +248,9 @@ public final class RecordScanner implements Closeable {
     TopicDescription topic = Topics.describe(admin, request.topic());
     Set<TopicPartition> chosen = choose(topic, request);
     SortedMap<Integer, Range> ranges =
-        ScanRanges.read(led(topic, chosen), request, chosen, Map.of());
+        ScanRanges.read(partitionsWithLeader(topic, chosen), request, chosen, Map.of());
     if (ranges.size() < chosen.size()) {
-      throw new AdminException(unavailable(topic, chosen, ranges.keySet(), List.of()).getFirst());
+      throw new AdminException(describeUnavailablePartitions(topic, chosen, ranges.keySet(), List.of()).getFirst());
     }
     ScanBudget endless = new ScanBudget(Long.MAX_VALUE, Long.MAX_VALUE);
     RangeReader.Context context = context(topic, request, endless);
@@ -287,7 +287,7 @@ public final class RecordScanner implements Closeable {
         throw new AdminException("The export stops in %s: %s.".formatted(id, unavailable.get()));
       } else if (pauses > 0) {
         Blocking.sleep(EXPORT_PAUSE_MS);
-        context.fetcher().findLeaders();
+        context.fetcher().refreshLeaders();
       }
     }
   }

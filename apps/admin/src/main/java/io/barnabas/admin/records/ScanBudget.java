@@ -54,7 +54,7 @@ final class ScanBudget {
    * Excludes the time since the last check from the budget, so that waiting for a silent node does
    * not end the scan of other partitions.
    */
-  void excuseWait() {
+  void excludeTimeSinceLastCheck() {
     long nowNanos = Times.nanos();
     beganNanos += nowNanos - checkedNanos;
     checkedNanos = nowNanos;

@@ -29,7 +29,7 @@ final class ScanRanges {
       Map<Integer, Range> known) {
     boolean follows = request.order() == ScanRequest.Order.FOLLOW;
     LedPartitions unknown = led.only(id -> !known.containsKey(id.partition()));
-    Map<TopicPartition, Long> ends = (follows ? led : unknown).ends(request.isolation());
+    Map<TopicPartition, Long> ends = (follows ? led : unknown).endOffsets(request.isolation());
     Map<TopicPartition, Long> starts = unknown.offsets(OffsetSpec.earliest());
     // All records of a partition that was added meanwhile are new.
     int lastKnown = known.keySet().stream().max(Integer::compare).orElse(Integer.MAX_VALUE);

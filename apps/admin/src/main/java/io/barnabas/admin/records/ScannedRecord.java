@@ -73,8 +73,8 @@ record ScannedRecord(
             kept.timestampType(),
             kept.serializedKeySize(),
             kept.serializedValueSize(),
-            start(kept.key(), maxBytes),
-            start(kept.value(), maxBytes),
+            truncateBytes(kept.key(), maxBytes),
+            truncateBytes(kept.value(), maxBytes),
             headers,
             kept.leaderEpoch()),
         omitted,
@@ -82,7 +82,7 @@ record ScannedRecord(
         value.map(it -> it.truncatedTo(maxBytes)));
   }
 
-  private static byte @Nullable [] start(byte @Nullable [] bytes, int maxBytes) {
+  private static byte @Nullable [] truncateBytes(byte @Nullable [] bytes, int maxBytes) {
     return bytes == null || bytes.length <= maxBytes ? bytes : Arrays.copyOf(bytes, maxBytes);
   }
 

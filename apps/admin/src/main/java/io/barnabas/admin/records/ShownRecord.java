@@ -49,18 +49,18 @@ public record ShownRecord(
         record.offset(),
         record.timestamp(),
         record.timestampType(),
-        shown(record.key(), record.serializedKeySize(), scanned.key()),
-        shown(record.value(), record.serializedValueSize(), scanned.value()),
+        toShownBytes(record.key(), record.serializedKeySize(), scanned.key()),
+        toShownBytes(record.value(), record.serializedValueSize(), scanned.value()),
         Arrays.stream(record.headers().toArray())
             .map(it ->
                 new ShownHeader(
                     it.key(),
-                    shown(it.value(), ScannedRecord.length(it.value()), Optional.empty())))
+                    toShownBytes(it.value(), ScannedRecord.length(it.value()), Optional.empty())))
             .toList(),
         scanned.omittedHeaders());
   }
 
-  private static Optional<ShownBytes> shown(
+  private static Optional<ShownBytes> toShownBytes(
       byte @Nullable [] start, int size, Optional<Decoded> decoded) {
     if (start == null) {
       return Optional.empty();
@@ -68,8 +68,8 @@ public record ShownRecord(
     boolean isTruncated = start.length < size;
     Optional<String> text = RecordContent.text(start);
     // Truncation may have split the last character.
-    int mostSplit = isTruncated ? Math.min(MAX_CHARACTER_BYTES, start.length) - 1 : 0;
-    for (int split = 1; text.isEmpty() && split <= mostSplit; split++) {
+    int maxSplitBytes = isTruncated ? Math.min(MAX_CHARACTER_BYTES, start.length) - 1 : 0;
+    for (int split = 1; text.isEmpty() && split <= maxSplitBytes; split++) {
       text = RecordContent.text(Arrays.copyOf(start, start.length - split));
     }
     Optional<String> base64 =

@@ -84,7 +84,7 @@ final class TopicFetcher {
    * Looks up the partitions' current leaders, and clears the set of silent nodes so that they are
    * tried again.
    */
-  void findLeaders() {
+  void refreshLeaders() {
     TopicDescription now = Topics.describe(admin, topic);
     Topics.requireSame(now, topicId);
     useLeaders(now);

@@ -93,8 +93,8 @@ public final class FieldDecoder {
     return format == FieldFormat.SCHEMA
         ? frame(part, field, record.headers())
             .map(it ->
-                bySchema(it, part.subjectOf(record.topic()), field.length, field.length >= size))
-        : Optional.of(number(field));
+                decodeWithSchema(it, part.subjectOf(record.topic()), field.length, field.length >= size))
+        : Optional.of(decodeFixedSize(field));
   }
 
   private record Frame(SchemaId id, ByteBuffer afterId, ByteBuffer payload) {}
@@ -113,7 +113,7 @@ public final class FieldDecoder {
         .map(id -> new Frame(id, named, payload));
   }
 
-  private Decoded number(byte[] field) {
+  private Decoded decodeFixedSize(byte[] field) {
     try {
       Optional<String> json = Optional.of(format.decode(field));
       return new Decoded(json, false, Optional.empty(), Optional.empty(), Optional.empty());
@@ -124,14 +124,14 @@ public final class FieldDecoder {
     }
   }
 
-  private Decoded bySchema(Frame frame, String subject, int bytes, boolean isWhole) {
+  private Decoded decodeWithSchema(Frame frame, String subject, int bytes, boolean isWhole) {
     if (!isWhole) {
-      return failed(
+      return decodingFailure(
           frame, ", but is too large for a node's heap: 'barnabas consume --decode' reads it.");
     }
     return switch (schemas.get(frame.id(), subject)) {
       case SchemaCache.Failed(String sentence) ->
-          failed(
+          decodingFailure(
               frame,
               ". "
                   + sentence
@@ -150,11 +150,11 @@ public final class FieldDecoder {
           Optional.empty());
     } catch (MismatchException e) {
       hasMetTooLong |= e.isTooLong();
-      return failed(frame, ", but " + e.getMessage() + ".");
+      return decodingFailure(frame, ", but " + e.getMessage() + ".");
     }
   }
 
-  private Decoded failed(Frame frame, String rest) {
+  private Decoded decodingFailure(Frame frame, String rest) {
     return new Decoded(
         Optional.empty(),
         false,

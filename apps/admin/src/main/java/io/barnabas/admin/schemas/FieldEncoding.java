@@ -62,12 +62,12 @@ public record FieldEncoding(
     return switch (format) {
       case BYTES -> text -> text;
       case SCHEMA ->
-          bySchema(
+          schemaEncoder(
               registry.version(subject.orElse(part.subjectOf(topic)), version),
               part,
               registry,
               heap);
-      default -> checked(format::encode, "The %s cannot be encoded".formatted(part));
+      default -> validatingEncoder(format::encode, "The %s cannot be encoded".formatted(part));
     };
   }
 
@@ -81,7 +81,7 @@ public record FieldEncoding(
     }
   }
 
-  private Encoder bySchema(
+  private Encoder schemaEncoder(
       SubjectVersion chosen, RecordPart part, Subjects registry, HeapLease heap) {
     String name = "version %s of %s".formatted(chosen.version(), chosen.subject());
     List<String> rules = ignoresRules ? List.of() : chosen.contract().transformations();
@@ -90,15 +90,15 @@ public record FieldEncoding(
           ("A serializer would change the %s by the rules of %s, for example to encrypt it: %s."
                   + " Barnabas executes no rules. Use a serializer, or write the record as it is"
                   + " with 'barnabas produce --ignore-rules'.")
-              .formatted(part, name, Amounts.some(rules)));
+              .formatted(part, name, Amounts.abbreviatedList(rules)));
     }
     try {
       List<Referenced> references = registry.referencesOf(chosen.text());
-      take(Schemas.heapBytes(chosen.type(), chosen.schema(), references), heap);
+      reserveHeap(Schemas.heapBytes(chosen.type(), chosen.schema(), references), heap);
       Schema schema = Schemas.parseStored(chosen.type(), chosen.schema(), references);
       SchemaId.Numeric id = new SchemaId.Numeric(chosen.id());
-      return checked(
-          json -> id.before(encode(schema, json, heap)),
+      return validatingEncoder(
+          json -> id.prependTo(encode(schema, json, heap)),
           "The %s does not fit %s".formatted(part, name));
     } catch (InvalidSchemaException e) {
       throw new AdminException("Barnabas cannot read %s. %s".formatted(name, e.getMessage()), e);
@@ -107,7 +107,7 @@ public record FieldEncoding(
 
   private byte[] encode(Schema schema, String json, HeapLease heap) {
     long bytes = heap.isLimited() ? Schemas.heapBytes(json) : 0;
-    take(bytes, heap);
+    reserveHeap(bytes, heap);
     try {
       return schema.encode(json, message);
     } finally {
@@ -115,15 +115,15 @@ public record FieldEncoding(
     }
   }
 
-  private static void take(long bytes, HeapLease heap) {
+  private static void reserveHeap(long bytes, HeapLease heap) {
     if (!heap.tryTake(bytes)) {
       throw new AdminException(
-          SchemaCache.tooLarge(
+          SchemaCache.tooLargeMessage(
               heap.heldBytes() + bytes, "'barnabas produce --encode' writes such records"));
     }
   }
 
-  private static Encoder checked(Function<String, byte[]> encode, String refusal) {
+  private static Encoder validatingEncoder(Function<String, byte[]> encode, String refusal) {
     return bytes -> {
       try {
         String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

@@ -100,7 +100,7 @@ final class RegistryClient {
     }
     int attempts = method.equals("GET") ? READ_ATTEMPTS : OTHER_ATTEMPTS;
     SchemaResponse response = ask(request);
-    for (int attempt = 1; attempt < attempts && mayRepeat(request, response); attempt++) {
+    for (int attempt = 1; attempt < attempts && mayRetry(request, response); attempt++) {
       Blocking.sleep(PAUSE_MS);
       response = ask(request);
     }
@@ -118,7 +118,7 @@ final class RegistryClient {
    * Returns whether to retry a request because the registry was unavailable. A deletion is retried
    * only if it is known to have changed nothing, because a repeated deletion reports a failure.
    */
-  private static boolean mayRepeat(SchemaRequest request, SchemaResponse response) {
+  private static boolean mayRetry(SchemaRequest request, SchemaResponse response) {
     return response.status() == UNAVAILABLE
         && (!isDeletion(request) || failureIn(response).error_code().orElse(0) == UNCHANGED);
   }
@@ -158,14 +158,14 @@ final class RegistryClient {
         failed = failed.or(() -> missing);
       }
     }
-    MissingNode node = failed.orElseThrow(RegistryClient::off);
+    MissingNode node = failed.orElseThrow(RegistryClient::noRegistryException);
     boolean mayPass = node.isSilent() || node.error().equals(Errors.REQUEST_TIMED_OUT.name());
     return new SchemaResponse(
         mayPass ? UNAVAILABLE : REFUSED,
         Json.of(new Failure(OptionalInt.empty(), Optional.of(node.message()))));
   }
 
-  private static AdminException off() {
+  private static AdminException noRegistryException() {
     return new AdminException(
         "This cluster has no schema registry. Set schema.registry.listener on its brokers, or"
             + " schema.registry.url for an outside one.",
@@ -204,7 +204,7 @@ final class RegistryClient {
    * Returns whether the request failed because the node does not forward such requests to an
    * external registry.
    */
-  static boolean isNotPassedOn(AdminException failure) {
+  static boolean isNotForwarded(AdminException failure) {
     return failure.getCause() instanceof RefusedException it && it.status == NOT_ALLOWED;
   }
 
@@ -218,7 +218,7 @@ final class RegistryClient {
         || failure.getCause() instanceof RefusedException;
   }
 
-  static boolean isOff(AdminException failure) {
+  static boolean isRegistryAbsent(AdminException failure) {
     return failure.getCause() instanceof NoRegistryException;
   }
 }

@@ -54,7 +54,7 @@ final class SchemaCache {
    * A recent failure that affects all lookups, such as an unavailable registry. While it is
    * present, the registry is not asked.
    */
-  private Optional<AdminException> general = Optional.empty();
+  private Optional<AdminException> registryFailure = Optional.empty();
 
   /**
    * Creates a cache that keeps schemas up to {@code maxKeptBytes}. The most recent schema is kept
@@ -89,10 +89,10 @@ final class SchemaCache {
     }
     if (Times.nanos() - failedNanos > RETRY_NANOS) {
       failures.clear();
-      general = Optional.empty();
+      registryFailure = Optional.empty();
     }
-    if (general.isPresent()) {
-      return new Failed(ErrorMessages.of(general.get()));
+    if (registryFailure.isPresent()) {
+      return new Failed(ErrorMessages.of(registryFailure.get()));
     } else if (failures.containsKey(key)) {
       return failures.get(key);
     } else if (failures.size() >= MAX_FAILURES) {
@@ -108,29 +108,29 @@ final class SchemaCache {
   private Lookup load(Key key) {
     lookups++;
     try {
-      SchemaText text = registry.ofRecord(key.id(), key.subject(), context);
+      SchemaText text = registry.schemaOfRecord(key.id(), key.subject(), context);
       List<Referenced> references = registry.referencesOf(text);
       long bytes = Schemas.heapBytes(text.type(), text.schema(), references);
       evictFor(bytes);
       if (!heap.tryTake(bytes)) {
-        outage = Optional.of(tooLarge(bytes, "'barnabas consume --decode' reads such records"));
-        return fail(key, outage.get());
+        outage = Optional.of(tooLargeMessage(bytes, "'barnabas consume --decode' reads such records"));
+        return recordFailure(key, outage.get());
       }
-      return keep(key, bytes, () -> Schemas.parseStored(text.type(), text.schema(), references));
+      return parseAndCache(key, bytes, () -> Schemas.parseStored(text.type(), text.schema(), references));
     } catch (InvalidSchemaException e) {
       outage = Optional.of(String.valueOf(e.getMessage()));
-      return fail(key, e.getMessage());
+      return recordFailure(key, e.getMessage());
     } catch (AdminException | KafkaException e) {
       if (!RegistryClient.concernsOneSchema(e)) {
-        general =
+        registryFailure =
             Optional.of(
                 e instanceof AdminException own ? own : new AdminException(ErrorMessages.of(e), e));
       }
       if (!(e instanceof AdminException own
-          && (RegistryClient.isOff(own) || RegistryClient.isMissing(own)))) {
+          && (RegistryClient.isRegistryAbsent(own) || RegistryClient.isMissing(own)))) {
         outage = Optional.of(ErrorMessages.of(e));
       }
-      return fail(key, ErrorMessages.of(e));
+      return recordFailure(key, ErrorMessages.of(e));
     }
   }
 
@@ -138,7 +138,7 @@ final class SchemaCache {
    * Returns the error message for a schema that does not fit into the heap. It names the console,
    * because only the console has such a limit.
    */
-  static String tooLarge(long bytes, String remedy) {
+  static String tooLargeMessage(long bytes, String remedy) {
     return "The schema may need %s MiB of heap, which the console does not have now: %s."
         .formatted(Math.ceilDiv(bytes, 1 << 20), remedy);
   }
@@ -151,7 +151,7 @@ final class SchemaCache {
     }
   }
 
-  private Found keep(Key key, long bytes, Supplier<Schema> parse) {
+  private Found parseAndCache(Key key, long bytes, Supplier<Schema> parse) {
     try {
       Found schema = new Found(parse.get(), bytes);
       found.put(key, schema);
@@ -163,7 +163,7 @@ final class SchemaCache {
     }
   }
 
-  private Failed fail(Key key, @Nullable String sentence) {
+  private Failed recordFailure(Key key, @Nullable String sentence) {
     Failed failed = new Failed(String.valueOf(sentence));
     failures.put(key, failed);
     failedNanos = Times.nanos();

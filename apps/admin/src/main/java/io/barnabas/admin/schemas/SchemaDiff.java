@@ -71,15 +71,15 @@ public final class SchemaDiff {
         && before.reversed().get(tail).equals(after.reversed().get(tail))) {
       tail++;
     }
-    List<Line> lines = new ArrayList<>(all(Kind.SAME, before.subList(0, head)));
+    List<Line> lines = new ArrayList<>(markLines(Kind.SAME, before.subList(0, head)));
     lines.addAll(
-        shortest(
+        shortestDiff(
             before.subList(head, before.size() - tail), after.subList(head, after.size() - tail)));
-    lines.addAll(all(Kind.SAME, before.subList(before.size() - tail, before.size())));
+    lines.addAll(markLines(Kind.SAME, before.subList(before.size() - tail, before.size())));
     return lines;
   }
 
-  private static List<Line> all(Kind kind, List<String> texts) {
+  private static List<Line> markLines(Kind kind, List<String> texts) {
     return texts.stream().map(text -> new Line(kind, text)).toList();
   }
 
@@ -87,7 +87,7 @@ public final class SchemaDiff {
    * Computes a shortest diff with Myers's algorithm. There is one row for each number of edits; it
    * holds, for each number of removals among them, how many lines of the earlier text they consume.
    */
-  private static List<Line> shortest(List<String> before, List<String> after) {
+  private static List<Line> shortestDiff(List<String> before, List<String> after) {
     List<int[]> rows = new ArrayList<>();
     for (int edits = 0; edits <= MAX_EDITS; edits++) {
       int[] row = new int[edits + 1];
@@ -105,7 +105,7 @@ public final class SchemaDiff {
       }
       rows.add(row);
     }
-    return Stream.concat(all(Kind.REMOVED, before).stream(), all(Kind.ADDED, after).stream())
+    return Stream.concat(markLines(Kind.REMOVED, before).stream(), markLines(Kind.ADDED, after).stream())
         .toList();
   }
 
@@ -125,7 +125,7 @@ public final class SchemaDiff {
     for (int edits = rows.size() - 1; edits > 0; edits--) {
       int[] previous = rows.get(edits - 1);
       int x = start(previous, removals);
-      backward.addAll(all(Kind.SAME, before.subList(x, rows.get(edits)[removals])).reversed());
+      backward.addAll(markLines(Kind.SAME, before.subList(x, rows.get(edits)[removals])).reversed());
       if (isRemoval(previous, removals)) {
         backward.add(new Line(Kind.REMOVED, before.get(x - 1)));
         removals--;

@@ -16,7 +16,7 @@ public sealed interface SchemaId {
      * Returns the payload prefixed with the magic byte and this schema ID, as a serializer writes a
      * key or a value.
      */
-    byte[] before(byte[] rest) {
+    byte[] prependTo(byte[] rest) {
       return ByteBuffer.allocate(1 + Integer.BYTES + rest.length)
           .put((byte) 0)
           .putInt(id)

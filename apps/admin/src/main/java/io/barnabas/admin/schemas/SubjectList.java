@@ -25,7 +25,7 @@ public record SubjectList(List<Row> subjects, int total, boolean hasRegistry) {
     try {
       return read(registry, contains, from, limit);
     } catch (AdminException e) {
-      if (RegistryClient.isOff(e)) {
+      if (RegistryClient.isRegistryAbsent(e)) {
         return new SubjectList(List.of(), 0, false);
       }
       throw e;

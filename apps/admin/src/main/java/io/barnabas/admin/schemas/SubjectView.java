@@ -39,7 +39,7 @@ public record SubjectView(
             : versions.stream().mapToInt(it -> it).filter(it -> it < shown.version()).max();
     return new SubjectView(
         subject,
-        registry.level(Optional.of(shown.subject())),
+        registry.compatibilityLevel(Optional.of(shown.subject())),
         versions,
         shown,
         shown.text().indented(),

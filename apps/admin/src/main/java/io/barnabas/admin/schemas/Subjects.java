@@ -174,7 +174,7 @@ public final class Subjects {
    * The schema that a record names. Contexts may use the same ID for different schemas. Unless one
    * is given, the registry chooses the context in which the record's subject has the ID.
    */
-  SchemaText ofRecord(SchemaId id, String subject, Optional<SchemaContext> context) {
+  SchemaText schemaOfRecord(SchemaId id, String subject, Optional<SchemaContext> context) {
     try {
       return readSchema(id, Optional.of(context.map(SchemaContext::prefix).orElse(subject)));
     } catch (AdminException e) {
@@ -182,7 +182,7 @@ public final class Subjects {
       // their subjects in other ways. Nodes of earlier releases do not pass a subject on.
       if (context.isEmpty()
           && id instanceof SchemaId.Numeric
-          && (RegistryClient.isMissing(e) || RegistryClient.isNotPassedOn(e))) {
+          && (RegistryClient.isMissing(e) || RegistryClient.isNotForwarded(e))) {
         return readSchema(id, Optional.empty());
       }
       throw e;
@@ -214,11 +214,11 @@ public final class Subjects {
    */
   List<Referenced> referencesOf(SchemaText schema) {
     List<Referenced> found = new ArrayList<>();
-    collect(schema, new HashSet<>(), found);
+    collectReferences(schema, new HashSet<>(), found);
     return found;
   }
 
-  private void collect(SchemaText schema, Set<String> names, List<Referenced> found) {
+  private void collectReferences(SchemaText schema, Set<String> names, List<Referenced> found) {
     for (SchemaText.Reference each : schema.references()) {
       if (names.add(each.name())) {
         SchemaText used = read(each.subject(), each.version() + "?deleted=true").text();
@@ -228,37 +228,37 @@ public final class Subjects {
         int place = found.size();
         found.add(referenced);
         SchemaLimits.check("", found);
-        collect(used, names, found);
+        collectReferences(used, names, found);
         found.add(found.remove(place));
       }
     }
   }
 
   /** The compatibility level in effect for a subject, or the default of all. */
-  public String level(Optional<String> subject) {
+  public String compatibilityLevel(Optional<String> subject) {
     try {
       String query = subject.isPresent() ? "?defaultToGlobal=true" : "";
-      return client.get(config(subject) + query, Config.class).body().compatibilityLevel();
+      return client.get(configPath(subject) + query, Config.class).body().compatibilityLevel();
     } catch (AdminException e) {
       // Older registries ignore the parameter.
       if (subject.isPresent() && RegistryClient.isMissing(e)) {
-        return level(Optional.empty());
+        return compatibilityLevel(Optional.empty());
       }
       throw e;
     }
   }
 
-  public void setLevel(Optional<String> subject, String level) {
+  public void setCompatibilityLevel(Optional<String> subject, String level) {
     var _ =
-        client.send("PUT", config(subject), Json.of(Map.of("compatibility", level)), Ignored.class);
+        client.send("PUT", configPath(subject), Json.of(Map.of("compatibility", level)), Ignored.class);
   }
 
-  private static String config(Optional<String> subject) {
+  private static String configPath(Optional<String> subject) {
     return subject.map(it -> path(it).replaceFirst("/subjects", "/config")).orElse("/config");
   }
 
   /** Whether the subject's level would let this schema be registered. Changes nothing. */
-  public Verdict check(String subject, SchemaText schema) {
+  public Verdict checkCompatibility(String subject, SchemaText schema) {
     String path = "/compatibility" + path(subject) + "/versions";
     Check check;
     try {
@@ -274,7 +274,7 @@ public final class Subjects {
     return new Verdict(
         check.body().is_compatible(),
         compared.isPresent(),
-        level(compared.or(() -> Optional.of(subject))),
+        compatibilityLevel(compared.or(() -> Optional.of(subject))),
         check.body().messages());
   }
 
@@ -309,7 +309,7 @@ public final class Subjects {
       throw new InvalidArgumentException("Name the version to delete by its number, from 1.");
     }
     // A deletion is sent only once, so this finds a broker that responds.
-    var _ = level(Optional.empty());
+    var _ = compatibilityLevel(Optional.empty());
     String query = "?permanent=" + isPermanent;
     if (version.isEmpty()) {
       return client.send("DELETE", path(subject) + query, "", Numbers.class).body();
@@ -328,7 +328,7 @@ public final class Subjects {
       return unlessMissing(() ->
           client.get("/unsupported?limit=" + MAX_UNSUPPORTED_RECORDS, Unsupported.class).body());
     } catch (AdminException e) {
-      if (RegistryClient.isOff(e) || RegistryClient.isNotPassedOn(e)) {
+      if (RegistryClient.isRegistryAbsent(e) || RegistryClient.isNotForwarded(e)) {
         return Optional.empty();
       }
       throw e;
@@ -351,7 +351,7 @@ public final class Subjects {
   }
 
   /** Deletes an unsupported record that is skipped, or accepts one that is served in part. */
-  public UnsupportedRecords.Entry discard(long offset) {
+  public UnsupportedRecords.Entry discardUnsupportedRecord(long offset) {
     return client.send("DELETE", "/unsupported/" + offset, "", Discarded.class).body();
   }
 }

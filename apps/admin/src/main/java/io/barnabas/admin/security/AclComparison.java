@@ -64,7 +64,7 @@ final class AclComparison {
     List<AclBinding> deleted = before.stream().filter(each -> !after.contains(each)).toList();
     List<Loss> losses =
         Stream.concat(created.stream(), deleted.stream())
-            .flatMap(this::cases)
+            .flatMap(this::casesToCheck)
             .flatMap(each -> loss(each).stream())
             .distinct()
             .limit(MAX_LISTED + 1)
@@ -106,7 +106,7 @@ final class AclComparison {
                     .isAllowed());
   }
 
-  private Stream<Case> cases(AclBinding changed) {
+  private Stream<Case> casesToCheck(AclBinding changed) {
     String principal = changed.entry().principal();
     String host = changed.entry().host();
     Stream<Case> own =

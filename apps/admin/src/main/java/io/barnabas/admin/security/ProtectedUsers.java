@@ -68,7 +68,7 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
     boolean leavesSuperUser = leavesSuperUser(users);
     String reasons =
         users.stream()
-            .flatMap(user -> reason(user, leavesSuperUser).stream())
+            .flatMap(user -> reasonNotToDelete(user, leavesSuperUser).stream())
             .collect(Collectors.joining("\n"));
     if (!reasons.isEmpty()) {
       throw new AdminException(reasons + "\nNo user was deleted. To delete anyway, add --force.");
@@ -77,7 +77,7 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
 
   /** Why one user must not be deleted; empty if it may. */
   public Optional<String> deletionRisk(String user) {
-    return reason(user, leavesSuperUser(List.of(user)));
+    return reasonNotToDelete(user, leavesSuperUser(List.of(user)));
   }
 
   /**
@@ -85,7 +85,7 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
    * nodes, and otherwise empty.
    */
   public Optional<String> passwordRisk(String user) {
-    return has(user, UserRole.NODE)
+    return hasRole(user, UserRole.NODE)
         ? Optional.of(
             ("Nodes authenticate as %s, and cannot connect to each other until their"
                     + " settings have the new password.")
@@ -95,23 +95,23 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
 
   private boolean leavesSuperUser(List<String> deleted) {
     return roles.keySet().stream()
-        .anyMatch(other -> !deleted.contains(other) && has(other, UserRole.SUPER_USER));
+        .anyMatch(other -> !deleted.contains(other) && hasRole(other, UserRole.SUPER_USER));
   }
 
-  private Optional<String> reason(String user, boolean leavesSuperUser) {
-    if (has(user, UserRole.NODE)) {
+  private Optional<String> reasonNotToDelete(String user, boolean leavesSuperUser) {
+    if (hasRole(user, UserRole.NODE)) {
       return Optional.of(
           "Nodes authenticate as %s, and cannot connect to each other without it.".formatted(user));
     }
-    if (has(user, UserRole.SUPER_USER) && !leavesSuperUser) {
+    if (hasRole(user, UserRole.SUPER_USER) && !leavesSuperUser) {
       return Optional.of("Without %s, no super user has a SCRAM password.".formatted(user));
     }
-    return has(user, UserRole.CALLER)
+    return hasRole(user, UserRole.CALLER)
         ? Optional.of("You are authenticated as %s.".formatted(user))
         : Optional.empty();
   }
 
-  private boolean has(String user, UserRole role) {
+  private boolean hasRole(String user, UserRole role) {
     return roles.getOrDefault(user, Set.of()).contains(role);
   }
 }

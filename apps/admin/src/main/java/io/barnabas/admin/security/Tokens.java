@@ -74,7 +74,7 @@ public final class Tokens {
 
   /** Expires a token now. */
   public static Expiry expire(Admin admin, String id) {
-    return new Expiry(id, end(admin, hmac(admin, id)));
+    return new Expiry(id, expireNow(admin, hmac(admin, id)));
   }
 
   /**
@@ -84,15 +84,15 @@ public final class Tokens {
    */
   static Optional<List<String>> expireAllOf(Admin admin, String name) {
     KafkaPrincipal user = user(name);
-    return naming(admin, user).map(tokens -> end(admin, user, tokens));
+    return tokensNamingUser(admin, user).map(tokens -> expireNow(admin, user, tokens));
   }
 
-  private static List<String> end(Admin admin, KafkaPrincipal user, List<DelegationToken> tokens) {
+  private static List<String> expireNow(Admin admin, KafkaPrincipal user, List<DelegationToken> tokens) {
     List<String> ended = new ArrayList<>();
     for (DelegationToken token : tokens) {
       TokenInformation about = token.tokenInfo();
       if (about.owner().equals(user) || about.tokenRequester().equals(user)) {
-        end(admin, token.hmac());
+        expireNow(admin, token.hmac());
         ended.add(about.tokenId());
       }
     }
@@ -100,13 +100,13 @@ public final class Tokens {
   }
 
   /** Expires one token immediately, and returns its expiry time in epoch milliseconds. */
-  private static long end(Admin admin, byte[] hmac) {
+  private static long expireNow(Admin admin, byte[] hmac) {
     ExpireDelegationTokenOptions atOnce =
         new ExpireDelegationTokenOptions().expiryTimePeriodMs(AT_ONCE);
     return Blocking.await(admin.expireDelegationToken(hmac, atOnce).expiryTimestamp());
   }
 
-  private static Optional<List<DelegationToken>> naming(Admin admin, KafkaPrincipal user) {
+  private static Optional<List<DelegationToken>> tokensNamingUser(Admin admin, KafkaPrincipal user) {
     DescribeDelegationTokenOptions wanted =
         new DescribeDelegationTokenOptions().owners(List.of(user));
     try {

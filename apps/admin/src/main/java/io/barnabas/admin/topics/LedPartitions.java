@@ -45,7 +45,7 @@ public final class LedPartitions {
   public static LedPartitions find(Admin admin, Set<TopicPartition> wanted) {
     Set<String> names = wanted.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     List<TopicDescription> topics =
-        existing(admin.describeTopics(names).topicNameValues().values());
+        awaitExistingTopics(admin.describeTopics(names).topicNameValues().values());
     return of(admin, topics).only(wanted::contains);
   }
 
@@ -61,7 +61,7 @@ public final class LedPartitions {
   }
 
   /** Waits for descriptions, and leaves out the topics that were deleted. */
-  public static List<TopicDescription> existing(Collection<KafkaFuture<TopicDescription>> asked) {
+  public static List<TopicDescription> awaitExistingTopics(Collection<KafkaFuture<TopicDescription>> asked) {
     List<TopicDescription> topics = new ArrayList<>();
     for (KafkaFuture<TopicDescription> response : asked) {
       try {
@@ -82,7 +82,7 @@ public final class LedPartitions {
   }
 
   /** The offsets up to which consumers can read now. */
-  public SortedMap<TopicPartition, Long> ends(IsolationLevel isolation) {
+  public SortedMap<TopicPartition, Long> endOffsets(IsolationLevel isolation) {
     return await(ask(OffsetSpec.latest(), isolation));
   }
 

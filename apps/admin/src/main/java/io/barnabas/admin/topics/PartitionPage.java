@@ -30,7 +30,7 @@ public record PartitionPage(
   /**
    * Reads a page of partitions, merged from the reports of all brokers. @throws
    * UnknownTopicOrPartitionException if the query's topic does not exist @throws RuntimeException
-   * if no broker reports; see {@link Responses#orThrow}
+   * if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static PartitionPage read(Reports reports, PartitionsQuery query) {
     Responses<PartitionsReport> responses = reports.askAll(query);
@@ -51,7 +51,7 @@ public record PartitionPage(
       }
     }
     Map<TopicPartition, List<Event>> events =
-        causes(
+        explainingEvents(
             reports, entry.getKey(), newest.partitions().stream().map(PartitionPage::id).toList());
     return new PartitionPage(
         newest.timeMs(),
@@ -81,7 +81,7 @@ public record PartitionPage(
     return page;
   }
 
-  private static Map<TopicPartition, List<Event>> causes(
+  private static Map<TopicPartition, List<Event>> explainingEvents(
       Reports reports, int node, List<TopicPartition> partitions) {
     if (partitions.isEmpty()) {
       return Map.of();

@@ -153,10 +153,10 @@ public record PartitionView(
         ofNode.flatMap(PartitionsReport.Partition::offlineReason),
         ofNode.flatMap(PartitionsReport.Partition::recoveryWait),
         own.flatMap(ReplicaReport::fetchError),
-        latest(events, each -> !isInSync && tellsAbsence(each, node)));
+        latest(events, each -> !isInSync && explainsAbsenceFromIsr(each, node)));
   }
 
-  private static boolean tellsAbsence(Event event, int node) {
+  private static boolean explainsAbsenceFromIsr(Event event, int node) {
     return (event.kind() == EventKind.ISR_SHRANK || event.kind() == EventKind.REPLICA_ADDED)
         && event.node().equals(OptionalInt.of(node));
   }

@@ -115,9 +115,9 @@ public final class ReplicaProbe implements Closeable {
       progress.put(
           partition,
           new Progress(
-              known(end.leaderEpoch()),
+              emptyIfNegative(end.leaderEpoch()),
               OptionalLong.empty(),
-              known(end.offset()),
+              emptyIfNegative(end.offset()),
               OptionalLong.empty()));
     });
     FetchRequest.Builder request =
@@ -133,17 +133,17 @@ public final class ReplicaProbe implements Closeable {
                 (partition, known) ->
                     new Progress(
                         known.leaderEpoch(),
-                        known(each.logStartOffset()),
+                        emptyIfNegative(each.logStartOffset()),
                         known.endOffset(),
-                        known(each.highWatermark()))));
+                        emptyIfNegative(each.highWatermark()))));
     return progress;
   }
 
-  private static OptionalLong known(long offset) {
+  private static OptionalLong emptyIfNegative(long offset) {
     return offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset);
   }
 
-  private static OptionalInt known(int epoch) {
+  private static OptionalInt emptyIfNegative(int epoch) {
     return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
   }
 

@@ -21,11 +21,11 @@ public record RetentionView(
 
   /**
    * Reads the retention state of a topic's partitions from all brokers. @throws RuntimeException if
-   * no broker reports; see {@link Responses#orThrow}
+   * no broker reports; see {@link Responses#firstOrThrow}
    */
   public static RetentionView read(Reports reports, RetentionQuery query) {
     Responses<RetentionReport> responses = reports.askAll(query);
-    long timeMs = responses.orThrow().timeMs();
+    long timeMs = responses.firstOrThrow().timeMs();
     Collection<RetentionReport> all = responses.byNode().values();
     List<PartitionRetention> largest =
         all.stream()

@@ -55,7 +55,7 @@ public record TieringView(
         reports.map(it -> new TopicPartition(it.topic(), it.partition())).distinct().count();
   }
 
-  public String sizes() {
+  public String describeSizes() {
     return "The object store has %s%s in %s, and %s in closed segments wait for their upload."
         .formatted(
             isPartial ? "at least " : "",
@@ -64,7 +64,7 @@ public record TieringView(
             Amounts.bytes(lagBytes));
   }
 
-  public String failing() {
+  public String describeFailure() {
     return "Tiered storage fails for %s.".formatted(Amounts.count(failingPartitions, "partition"));
   }
 }

@@ -54,7 +54,7 @@ public record TopicView(
   }
 
   private static TopicView read(Admin admin, TopicDescription topic, Optional<ReplicaProbe> probe) {
-    Map<String, String> settings = ResourceSettings.ofTopic(topic.name()).own(admin);
+    Map<String, String> settings = ResourceSettings.ofTopic(topic.name()).ownValues(admin);
     LedPartitions.Bounds bounds =
         LedPartitions.of(admin, List.of(topic)).bounds(IsolationLevel.READ_UNCOMMITTED);
     Optional<Map<Integer, List<ReplicaView>>> states = probe.map(it -> ReplicaView.read(it, topic));

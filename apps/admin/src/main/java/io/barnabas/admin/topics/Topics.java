@@ -41,7 +41,7 @@ public final class Topics {
       Optional<Integer> partitions,
       Optional<Short> replicas,
       Map<String, String> settings) {
-    Map<String, String> configs = ResourceSettings.asWanted(settings);
+    Map<String, String> configs = ResourceSettings.convertUnits(settings);
     CreateTopicsResult created =
         admin.createTopics(
             names.stream()
@@ -144,7 +144,7 @@ public final class Topics {
    * metadata.
    */
   public static List<TopicDescription> describeExisting(Admin admin, Set<String> names) {
-    return LedPartitions.existing(admin.describeTopics(names).topicNameValues().values());
+    return LedPartitions.awaitExistingTopics(admin.describeTopics(names).topicNameValues().values());
   }
 
   /** Whether a partition has a leader. Kafka's client has two ways to say that it has none. */

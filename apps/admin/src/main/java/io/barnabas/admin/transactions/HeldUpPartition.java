@@ -35,8 +35,8 @@ public record HeldUpPartition(
   /** Finds the held-up partitions among the given ones. */
   static List<HeldUpPartition> of(Admin admin, LedPartitions partitions) {
     // The ends must be read first. Otherwise new records would look held up.
-    SortedMap<TopicPartition, Long> ends = partitions.ends(IsolationLevel.READ_UNCOMMITTED);
-    SortedMap<TopicPartition, Long> stable = partitions.ends(IsolationLevel.READ_COMMITTED);
+    SortedMap<TopicPartition, Long> ends = partitions.endOffsets(IsolationLevel.READ_UNCOMMITTED);
+    SortedMap<TopicPartition, Long> stable = partitions.endOffsets(IsolationLevel.READ_COMMITTED);
     SortedMap<TopicPartition, Long> held = new TreeMap<>(PartitionOffsets.ORDER);
     ends.forEach((id, end) -> {
       long records = end - stable.getOrDefault(id, end);

@@ -60,7 +60,7 @@ public record TransactionSummary(
     List<TransactionSummary> all = new ArrayList<>();
     for (TransactionListing listing : Blocking.await(admin.listTransactions().all())) {
       if (!hasEnded(listing.state())) {
-        claim(admin, listing, unknown).ifPresent(all::add);
+        describeAndAttributePartitions(admin, listing, unknown).ifPresent(all::add);
       } else if (withEnded) {
         all.add(
             new TransactionSummary(
@@ -86,14 +86,14 @@ public record TransactionSummary(
    * not respond.
    */
   public static List<TransactionSummary> holdingUp(Admin admin, LedPartitions partitions) {
-    return behind(admin, HeldUpPartition.of(admin, partitions));
+    return holdingUpKnownPartitions(admin, HeldUpPartition.of(admin, partitions));
   }
 
   /**
    * Returns the transactions that hold up these partitions, which are already known to be held up;
    * see {@link #holdingUp}.
    */
-  static List<TransactionSummary> behind(Admin admin, List<HeldUpPartition> held) {
+  static List<TransactionSummary> holdingUpKnownPartitions(Admin admin, List<HeldUpPartition> held) {
     if (held.isEmpty()) {
       return List.of();
     }
@@ -104,7 +104,7 @@ public record TransactionSummary(
     List<TransactionSummary> all = new ArrayList<>();
     try {
       for (TransactionListing listing : Blocking.await(admin.listTransactions(options).all())) {
-        claim(admin, listing, unknown).filter(it -> !it.holdsUp().isEmpty()).ifPresent(all::add);
+        describeAndAttributePartitions(admin, listing, unknown).filter(it -> !it.holdsUp().isEmpty()).ifPresent(all::add);
       }
       unknown = HeldUpPartition.stillHeld(admin, unknown);
     } catch (ApiException e) {
@@ -128,7 +128,7 @@ public record TransactionSummary(
    * Describes a listed transaction, and removes the partitions that it holds up from {@code
    * unknown}, the partitions not yet attributed to any transaction.
    */
-  private static Optional<TransactionSummary> claim(
+  private static Optional<TransactionSummary> describeAndAttributePartitions(
       Admin admin, TransactionListing listing, List<HeldUpPartition> unknown) {
     return describe(admin, listing.transactionalId())
         .map(description -> {

@@ -65,7 +65,7 @@ public final class Transactions {
       throw new AdminException("No transaction holds up " + partition + ".");
     }
     for (HeldUpPartition each : held) {
-      knownTo(admin, each)
+      findTransactionalId(admin, each)
           .ifPresent(id -> {
             throw new AdminException(
                 "%s is held up by %s, which its coordinator knows: abort that by its name."
@@ -99,7 +99,7 @@ public final class Transactions {
   }
 
   /** The transactional id, if its coordinator has the partition in the present transaction. */
-  private static Optional<String> knownTo(Admin admin, HeldUpPartition held) {
+  private static Optional<String> findTransactionalId(Admin admin, HeldUpPartition held) {
     long producerId = held.producer().producerId();
     return Blocking.await(
             admin

@@ -46,7 +46,7 @@ public final class Amounts {
   }
 
   /** The first few items, and how many more there are. */
-  public static String some(List<?> items) {
+  public static String abbreviatedList(List<?> items) {
     int more = items.size() - MAX_NAMED;
     return items.stream().limit(MAX_NAMED).map(String::valueOf).collect(Collectors.joining(", "))
         + (more > 0 ? " and " + count(more) + " more" : "");
@@ -87,7 +87,7 @@ public final class Amounts {
   }
 
   /** A time to the second, such as {@code 2026-11-21T13:00:00Z}. */
-  public static String second(long millis) {
+  public static String timestampToSecond(long millis) {
     return Instant.ofEpochSecond(Math.floorDiv(millis, 1_000)).toString();
   }
 

@@ -25,9 +25,9 @@ public final class Times {
 
   /** Parses a date or time, by default in this machine's zone; empty if the text is neither. */
   public static Optional<Instant> parse(String text) {
-    return attempt(text, t -> OffsetDateTime.parse(t).toInstant())
-        .or(() -> attempt(text, t -> LocalDateTime.parse(t).atZone(zone()).toInstant()))
-        .or(() -> attempt(text, t -> LocalDate.parse(t).atStartOfDay(zone()).toInstant()));
+    return tryParse(text, t -> OffsetDateTime.parse(t).toInstant())
+        .or(() -> tryParse(text, t -> LocalDateTime.parse(t).atZone(zone()).toInstant()))
+        .or(() -> tryParse(text, t -> LocalDate.parse(t).atStartOfDay(zone()).toInstant()));
   }
 
   /**
@@ -37,8 +37,8 @@ public final class Times {
   public static Optional<Duration> duration(String text) {
     int days = text.indexOf('d') + 1;
     String time = days == text.length() ? "" : "T" + text.substring(days);
-    return attempt("P" + text.substring(0, days) + time, Duration::parse)
-        .or(() -> attempt(text, Duration::parse))
+    return tryParse("P" + text.substring(0, days) + time, Duration::parse)
+        .or(() -> tryParse(text, Duration::parse))
         .filter(Duration::isPositive)
         .filter(duration -> duration.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0);
   }
@@ -69,7 +69,7 @@ public final class Times {
   }
 
   /** The parser's result; empty if the parser refuses the text. */
-  private static <T> Optional<T> attempt(String text, Function<String, T> parser) {
+  private static <T> Optional<T> tryParse(String text, Function<String, T> parser) {
     try {
       return Optional.of(parser.apply(text));
     } catch (DateTimeParseException e) {

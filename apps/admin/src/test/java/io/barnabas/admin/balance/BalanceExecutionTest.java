@@ -85,7 +85,7 @@ class BalanceExecutionTest {
     }
 
     @Override
-    public Map<TopicPartition, PartitionReassignment> moving(Set<TopicPartition> of) {
+    public Map<TopicPartition, PartitionReassignment> ongoingReassignments(Set<TopicPartition> of) {
       Map<TopicPartition, PartitionReassignment> some = new HashMap<>(moving);
       some.keySet().retainAll(of);
       return some;
@@ -134,9 +134,9 @@ class BalanceExecutionTest {
     }
 
     @Override
-    public void pause() {
+    public void sleepBetweenPolls() {
       if (++paused == looks) {
-        moving.forEach((id, way) -> arrived.put(id, Set.copyOf(BalanceExecution.target(way))));
+        moving.forEach((id, way) -> arrived.put(id, Set.copyOf(BalanceExecution.targetReplicas(way))));
         moving.clear();
       }
       pausesUntilDeletion--;

@@ -57,7 +57,7 @@ class QueuedExecutionTest {
     }
 
     @Override
-    public Optional<Look> look(List<TopicPartition> partitions) {
+    public Optional<PolledState> pollState(List<TopicPartition> partitions) {
       BalancerView view =
           new BalancerView(
               NOW_MS,
@@ -76,11 +76,11 @@ class QueuedExecutionTest {
               0,
               List.of());
       Watched watched = new Watched("t", 0, replicas, isMoving, overruledMs);
-      return Optional.of(new Look(view, Map.of(ID, watched)));
+      return Optional.of(new PolledState(view, Map.of(ID, watched)));
     }
 
     @Override
-    public void pause() {
+    public void sleepBetweenPolls() {
       script.accept(++pauses);
     }
   }
@@ -108,7 +108,7 @@ class QueuedExecutionTest {
   @Test
   void movesThatAreAlwaysDroppedFailTheCommand() {
     assertThatThrownBy(() -> run(PLAN, _ -> end(1))).hasMessageContaining("5 plans in a row");
-    assertThat(queueings).isEqualTo(QueuedExecution.MOST_ROUNDS);
+    assertThat(queueings).isEqualTo(QueuedExecution.MAX_ROUNDS);
   }
 
   @Test
@@ -141,7 +141,7 @@ class QueuedExecutionTest {
     run(
         PLAN,
         pauses -> {
-          if (pauses == QueuedExecution.PATIENT_LOOKS) {
+          if (pauses == QueuedExecution.MAX_STALLED_POLLS) {
             end(2);
           }
         });

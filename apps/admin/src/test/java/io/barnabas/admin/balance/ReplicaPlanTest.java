@@ -36,14 +36,14 @@ class ReplicaPlanTest {
   void replicasOfALeavingBrokerMoveWithinItsRack() {
     List<Partition> partitions =
         List.of(partition(0, 3, 1), partition(1, 1, 3), partition(2, 2, 1), partition(3, 2, 4));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).without(3, List.of(3))))
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).movesToEmptyBroker(3, List.of(3))))
         .containsExactly(List.of(4, 1), List.of(1, 4));
   }
 
   @Test
   void noReplicaMovesToAnotherBrokerThatLeaves() {
     List<Partition> partitions = List.of(partition(0, 3, 1), partition(1, 3, 4), partition(2, 4));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).without(3, List.of(3, 4))))
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).movesToEmptyBroker(3, List.of(3, 4))))
         .hasSize(2)
         .allSatisfy(target -> assertThat(target).containsExactlyInAnyOrder(1, 2));
   }
@@ -51,27 +51,27 @@ class ReplicaPlanTest {
   @Test
   void newReplicasGoToOtherRacksAndPreferredLeadersStay() {
     List<Partition> partitions = List.of(partition(0, 1), partition(1, 1), partition(2, 1, 3));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).withCount("t", 2)))
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("t", 2)))
         .containsExactly(List.of(1, 4), List.of(1, 3));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).withCount("t", 1)))
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("t", 1)))
         .containsExactly(List.of(1));
-    assertThat(new ReplicaPlan(BROKERS, partitions).withCount("u", 2)).isEmpty();
+    assertThat(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("u", 2)).isEmpty();
   }
 
   @Test
   void replicasOnBrokersThatAreAwayGoFirst() {
     List<Partition> partitions = List.of(partition(0, 5, 1, 3), partition(1, 2, 9, 4, 1));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).withCount("t", 2)))
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("t", 2)))
         .containsExactly(List.of(1, 3), List.of(2, 4));
   }
 
   @Test
   void aPlanFailsWithTooFewBrokers() {
     List<Partition> partitions = List.of(partition(0, 1, 2, 3, 4));
-    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).without(3, List.of(3)))
+    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).movesToEmptyBroker(3, List.of(3)))
         .isInstanceOf(AdminException.class)
         .hasMessageStartingWith("There is no other broker for a replica of t-0.");
-    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).withCount("t", 5))
+    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("t", 5))
         .isInstanceOf(AdminException.class);
   }
 }

@@ -19,7 +19,7 @@ class DeadlineTest {
   private void waitUntilTimeout(Deadline deadline) {
     int limitMs = deadline.beginWait();
     uptimeMs += limitMs;
-    deadline.waitRanOut();
+    deadline.recordTimeout();
   }
 
   @Test

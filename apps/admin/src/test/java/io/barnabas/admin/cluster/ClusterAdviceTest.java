@@ -215,7 +215,7 @@ class ClusterAdviceTest {
   }
 
   private static ClusterView withDisks(BrokerDisks disks) {
-    return viewOf(QuorumView.without(State.UNTOLD), disks);
+    return viewOf(QuorumView.withoutData(State.UNTOLD), disks);
   }
 
   private static ClusterView viewOf(QuorumView quorum, BrokerDisks disks) {
@@ -366,11 +366,11 @@ class ClusterAdviceTest {
   void brokersThatAreKnownToBeAwayAreNotAsked() {
     List<Node> brokers =
         IntStream.rangeClosed(1, 4).mapToObj(id -> new Node(id, "h", id, null, id == 4)).toList();
-    assertThat(ClusterView.worthAsking(brokers, quorum(State.LEADERLESS, 2, 3)))
+    assertThat(ClusterView.brokersNotKnownDown(brokers, quorum(State.LEADERLESS, 2, 3)))
         .extracting(Node::id)
         .containsExactly(1);
     // An active controller fences a broker that is away, so the others may still serve clients.
-    assertThat(ClusterView.worthAsking(brokers, quorum(State.LED, 3)))
+    assertThat(ClusterView.brokersNotKnownDown(brokers, quorum(State.LED, 3)))
         .extracting(Node::id)
         .containsExactly(1, 2, 3);
   }

@@ -10,7 +10,7 @@ class ResourceSettingsTest {
   void durationsBecomeMillisecondsWhereTheseAreWanted() {
     Map<String, String> written =
         Map.of("retention.ms", "7d", "segment.ms", "-1", "cleanup.policy", "7d");
-    assertThat(ResourceSettings.asWanted(written))
+    assertThat(ResourceSettings.convertUnits(written))
         .containsEntry("retention.ms", "604800000")
         .containsEntry("segment.ms", "-1")
         .containsEntry("cleanup.policy", "7d");

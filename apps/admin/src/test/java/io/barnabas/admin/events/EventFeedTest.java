@@ -12,7 +12,7 @@ class EventFeedTest {
   void aHistoryKeepsItsOrderIfTheNextControllersClockIsBehind() {
     List<Event> cluster = List.of(at(10), at(30), at(20), at(50));
     List<Event> groups = List.of(at(25), at(40));
-    assertThat(EventFeed.byTime(List.of(cluster, groups)))
+    assertThat(EventFeed.mergeByTime(List.of(cluster, groups)))
         .extracting(Event::timeMs)
         .containsExactly(10L, 25L, 30L, 20L, 40L, 50L);
   }

@@ -44,7 +44,7 @@ class JsonFieldTest {
           a                    | a                                 | false
           """)
   void matches(String condition, String json, boolean expected) {
-    assertThat(JsonField.parse(condition).isIn(json.getBytes(UTF_8))).isEqualTo(expected);
+    assertThat(JsonField.parse(condition).matches(json.getBytes(UTF_8))).isEqualTo(expected);
   }
 
   @Test
@@ -54,7 +54,7 @@ class JsonFieldTest {
 
   @Test
   void deepNestingIsNoMatch() {
-    assertThat(JsonField.parse("a").isIn("[".repeat(1 << 20).getBytes(UTF_8))).isFalse();
+    assertThat(JsonField.parse("a").matches("[".repeat(1 << 20).getBytes(UTF_8))).isFalse();
   }
 
   static LongStream seeds() {
@@ -69,12 +69,12 @@ class JsonFieldTest {
     byte[] json = Json.of(value(random, "", 3, leaves)).getBytes(UTF_8);
     assertThat(leaves).isNotEmpty();
     leaves.forEach((path, number) -> {
-      assertThat(JsonField.parse(path + "=" + number).isIn(json)).isTrue();
+      assertThat(JsonField.parse(path + "=" + number).matches(json)).isTrue();
       JsonField neighbour = JsonField.parse(path + "=" + (number + 1));
-      assertThat(neighbour.isIn(json)).isFalse();
+      assertThat(neighbour.matches(json)).isFalse();
       byte[] damaged = Arrays.copyOf(json, 1 + random.nextInt(json.length));
       damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-      assertThat(JsonField.parse(path + ".missing").isIn(damaged)).isFalse();
+      assertThat(JsonField.parse(path + ".missing").matches(damaged)).isFalse();
     });
   }
 

@@ -102,7 +102,7 @@ record Addresses(List<String> all) {
       return new Found(index, target, Optional.empty(), "the host is unknown");
     }
     try {
-      PortProtocol port = PortProtocol.at(target, CONNECT_LIMIT_MS, speaksTls);
+      PortProtocol port = PortProtocol.probe(target, CONNECT_LIMIT_MS, speaksTls);
       return new Found(index, target, Optional.of(port), port.problem());
     } catch (IOException e) {
       return new Found(index, target, Optional.empty(), String.valueOf(e.getMessage()));

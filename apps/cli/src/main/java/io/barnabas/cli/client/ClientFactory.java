@@ -178,7 +178,7 @@ public final class ClientFactory {
       // With TLS or SASL, only a handshake shows whether a node is usable.
       if (left.size() == 1
           || file().protocol().equals("PLAINTEXT")
-          || probe.connects(Addresses.CONNECT_LIMIT_MS)) {
+          || probe.tryConnect(Addresses.CONNECT_LIMIT_MS)) {
         return probe;
       }
       probe.close();

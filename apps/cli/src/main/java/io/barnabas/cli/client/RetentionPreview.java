@@ -89,7 +89,7 @@ public record RetentionPreview(Admin admin, Reports reports) {
       if (unset.contains(OF_NODES + name)) {
         losses.add(
             "%s: %s falls back to the next value, which may keep fewer records."
-                .formatted(Amounts.some(topics), name));
+                .formatted(Amounts.abbreviatedList(topics), name));
       }
     }
     List<String> ofFirst =
@@ -101,7 +101,7 @@ public record RetentionPreview(Admin admin, Reports reports) {
       if (counted < topics.size()) {
         losses.add(
             "The same rule deletes records that are not counted here, of %s."
-                .formatted(Amounts.some(topics.subList(counted, topics.size()))));
+                .formatted(Amounts.abbreviatedList(topics.subList(counted, topics.size()))));
       }
     }
     return losses;

@@ -87,7 +87,7 @@ final class BalancerCommands {
     @Override
     String outcome(BalancerView after) {
       return "The moves are cancelled, and the balancer is paused.%s %s"
-          .formatted(stillRunning(after), BalancerText.sentence(BalancerText.resume()));
+          .formatted(stillRunning(after), BalancerText.sentence(BalancerText.resumeStep()));
     }
   }
 
@@ -113,14 +113,14 @@ final class BalancerCommands {
       if (!List.of("on", "off").contains(state)) {
         throw new InvalidArgumentException("Maintenance is on or off, not '%s'.".formatted(state));
       }
-      return balancer.maintenance(node, state.equals("on"));
+      return balancer.setMaintenance(node, state.equals("on"));
     }
 
     @Override
     String outcome(BalancerView after) {
       return after
           .maintenanceOf(node)
-          .map(BalancerText::maintenance)
+          .map(BalancerText::describeMaintenance)
           .orElse("Node %s is not in maintenance.".formatted(node));
     }
   }

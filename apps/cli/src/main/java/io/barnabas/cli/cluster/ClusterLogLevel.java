@@ -35,7 +35,7 @@ final class ClusterLogLevel extends ClientCommand.WithAdmin {
       levels.replaceAll((_, level) -> level.toUpperCase(Locale.ROOT));
       loggers.alter(admin, levels, List.of());
     }
-    Map<String, String> now = loggers.own(admin);
+    Map<String, String> now = loggers.ownValues(admin);
     if (!levels.isEmpty()) {
       now.keySet().retainAll(levels.keySet());
     }

@@ -99,10 +99,10 @@ final class ClusterStatus extends ClientCommand {
   }
 
   private static void print(Output out, TieringView tiering) {
-    out.line(tiering.sizes());
+    out.line(tiering.describeSizes());
     tiering
         .failure()
-        .ifPresent(it -> out.line(tiering.failing() + " " + ErrorMessages.sentence(it.reason())));
+        .ifPresent(it -> out.line(tiering.describeFailure() + " " + ErrorMessages.sentence(it.reason())));
   }
 
   private static String partitions(ClusterView view) {
@@ -114,10 +114,10 @@ final class ClusterStatus extends ClientCommand {
                   Amounts.count(view.withoutLeader(), "partition"),
                   Amounts.count(view.underReplicated(), "partition")));
     }
-    if (view.ledInSilence() > 0) {
+    if (view.partitionsLedBySilentNodes() > 0) {
       known.add(
           "%s led by nodes that do not respond."
-              .formatted(Amounts.countIs(view.ledInSilence(), "partition")));
+              .formatted(Amounts.countIs(view.partitionsLedBySilentNodes(), "partition")));
     }
     if (!known.isEmpty()) {
       return String.join(" ", known);

@@ -38,7 +38,7 @@ final class ElectionCommands {
 
     @Override
     protected void run(Admin admin, Output out) {
-      LeaderElections.Preferred outcome = LeaderElections.preferred(admin);
+      LeaderElections.Preferred outcome = LeaderElections.electPreferred(admin);
       refusals = outcome.refused();
       out.show(outcome, () -> print(out, outcome.elected()));
     }
@@ -107,7 +107,7 @@ final class ElectionCommands {
           out,
           "Each of these partitions that is offline loses the acknowledged records that its new"
               + " leader lacks.");
-      LeaderElections.unclean(admin, reports, chosen, each -> out.show(each, result(each)));
+      LeaderElections.electUnclean(admin, reports, chosen, each -> out.show(each, result(each)));
     }
 
     private static void dryRun(List<ElectionPreviewReport.Partition> previews, Output out) {

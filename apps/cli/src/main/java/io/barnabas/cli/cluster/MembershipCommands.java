@@ -102,7 +102,7 @@ final class MembershipCommands {
           () -> {
             out.line(
                 "Node %s is not a voter%s.".formatted(id, change.isChanged() ? " any more" : ""));
-            out.line(Voters.tolerance(Voters.countWithout(admin, id)));
+            out.line(Voters.describeFaultTolerance(Voters.countWithout(admin, id)));
           });
     }
   }

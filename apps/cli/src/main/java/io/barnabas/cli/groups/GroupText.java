@@ -26,7 +26,7 @@ final class GroupText {
     } else if (!group.partitions().isEmpty()) {
       out.line(partitions(group));
     }
-    GroupWords.withoutCommit(group).ifPresent(out::line);
+    GroupWords.describeRecordsWithoutCommit(group).ifPresent(out::line);
     if (group.lagMs().orElse(0) > 0 && group.queue().isEmpty()) {
       out.line(GroupWords.oldestUnread(group.lagMs().getAsLong()));
     }
@@ -37,12 +37,12 @@ final class GroupText {
     for (TransactionSummary transaction : group.transactions()) {
       // One of unknown age has no coordinator that responds, and so may not end soon.
       if (transaction.openForMs().orElse(Long.MAX_VALUE) >= GroupWords.LONG_TRANSACTION_MS) {
-        out.line(GroupWords.heldUp(transaction));
+        out.line(GroupWords.describeBlockingTransaction(transaction));
       }
     }
     group.rebalances().stream().findFirst().ifPresent(it -> out.line(GroupWords.lastRebalance(it)));
     for (GroupView.Member member : group.members()) {
-      member.awaited().ifPresent(awaited -> out.line(GroupWords.waitsFor(member, awaited)));
+      member.awaited().ifPresent(awaited -> out.line(GroupWords.describeAwaitedMember(member, awaited)));
     }
     // Kafka and older releases have nothing more to say, which is no failure.
     group.missing().stream()

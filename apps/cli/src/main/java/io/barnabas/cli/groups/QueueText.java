@@ -36,7 +36,7 @@ final class QueueText {
     if (!queue.partitions().isEmpty()) {
       out.line(table);
     }
-    out.line(GroupWords.unfinished(queue));
+    out.line(GroupWords.describeUnfinishedRecords(queue));
     queue.deadLetterTopic().ifPresent(topic -> out.line("Dead letters go to " + topic + "."));
     if (queue.discarded() > 0) {
       out.line(

@@ -166,7 +166,7 @@ final class PromoteCommand extends MirrorCommand.Named {
           (restoresOffsets
                   ? "The source's offsets replace those of %s, whose members must be stopped."
                   : "To give %s the source's offsets in the promotion, add --restore-offsets.")
-              .formatted(Amounts.some(groups)));
+              .formatted(Amounts.abbreviatedList(groups)));
     }
   }
 
@@ -184,11 +184,11 @@ final class PromoteCommand extends MirrorCommand.Named {
   private static String unresolved(Promotion plan) {
     return ("A transaction in %s may be committed at the source. Aborting it hides its records."
             + " Delete such a topic here to copy it anew, or promote it with --abort-unresolved.")
-        .formatted(Amounts.some(plan.unresolved().stream().map(String::valueOf).toList()));
+        .formatted(Amounts.abbreviatedList(plan.unresolved().stream().map(String::valueOf).toList()));
   }
 
   private void print(Promotion plan, Output out) {
-    out.line("To promote: %s.".formatted(Amounts.some(plan.topics())));
+    out.line("To promote: %s.".formatted(Amounts.abbreviatedList(plan.topics())));
     Table table = new Table("PARTITION", ">COPIED TO", ">KNOWN LAG", "TRANSACTION");
     for (Promotion.Behind each : plan.behind()) {
       table.add(

@@ -97,7 +97,7 @@ final class BucketRestore {
     long deadlineMs = Times.nowMs() + FIRST_REPORT_MS;
     while (true) {
       try {
-        return reports.askAny(new RestoreQuery()).orThrow();
+        return reports.askAny(new RestoreQuery()).firstOrThrow();
       } catch (TimeoutException e) {
         if (Times.nowMs() > deadlineMs) {
           throw new AdminException(

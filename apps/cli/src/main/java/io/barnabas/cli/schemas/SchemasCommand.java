@@ -98,7 +98,7 @@ public final class SchemasCommand extends CommandGroup {
           registry.versions(found).stream()
               .map(each -> registry.version(found, OptionalInt.of(each)))
               .toList();
-      Description view = new Description(found, registry.level(Optional.of(found)), versions);
+      Description view = new Description(found, registry.compatibilityLevel(Optional.of(found)), versions);
       Table table = new Table(">VERSION", ">ID", "TYPE", "REFERENCES", "CONTRACT");
       for (SubjectVersion each : versions) {
         List<String> references =
@@ -218,7 +218,7 @@ public final class SchemasCommand extends CommandGroup {
 
     @Override
     void run(Subjects registry, Output out) {
-      Subjects.Verdict verdict = registry.check(file.subject(), file.read(registry));
+      Subjects.Verdict verdict = registry.checkCompatibility(file.subject(), file.read(registry));
       isCompatible = verdict.isCompatible();
       out.show(
           verdict,
@@ -278,9 +278,9 @@ public final class SchemasCommand extends CommandGroup {
     void run(Subjects registry, Output out) {
       Optional<String> chosen = Optional.ofNullable(subject);
       if (level != null) {
-        registry.setLevel(chosen, level.toUpperCase(Locale.ROOT));
+        registry.setCompatibilityLevel(chosen, level.toUpperCase(Locale.ROOT));
       }
-      Level view = new Level(chosen, registry.level(chosen));
+      Level view = new Level(chosen, registry.compatibilityLevel(chosen));
       out.show(
           view,
           "The %s is %s."
@@ -322,7 +322,7 @@ public final class SchemasCommand extends CommandGroup {
           new Deletion(subject, deleted, isPermanent),
           "Deleted %s of %s%s."
               .formatted(
-                  (deleted.size() == 1 ? "version " : "the versions ") + Amounts.some(deleted),
+                  (deleted.size() == 1 ? "version " : "the versions ") + Amounts.abbreviatedList(deleted),
                   subject,
                   isPermanent ? " permanently" : ""));
     }

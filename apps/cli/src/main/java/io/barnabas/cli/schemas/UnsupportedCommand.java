@@ -75,7 +75,7 @@ final class UnsupportedCommand extends SchemasCommand.WithRegistry {
             .map(UnsupportedRecords.Entry::sentences)
             .findFirst()
             .orElse("The record at offset %s is not among the listed ones.".formatted(chosen)));
-    UnsupportedRecords.Entry done = registry.discard(chosen);
+    UnsupportedRecords.Entry done = registry.discardUnsupportedRecord(chosen);
     out.show(
         done,
         (done.isSkipped()

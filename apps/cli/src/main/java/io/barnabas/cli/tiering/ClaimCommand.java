@@ -75,8 +75,8 @@ final class ClaimCommand extends ClientCommand.WithReports {
       boolean mayPass =
           responses.missing().stream()
               .anyMatch(it -> it.isSilent() || it.error().equals(Errors.REQUEST_TIMED_OUT.name()));
-      if (!mayPass && responses.orThrow().owner() == Owner.THIS_CLUSTER) {
-        return responses.orThrow();
+      if (!mayPass && responses.firstOrThrow().owner() == Owner.THIS_CLUSTER) {
+        return responses.firstOrThrow();
       }
       Blocking.sleep(POLL_MS);
     } while (Times.nowMs() < deadlineMs);

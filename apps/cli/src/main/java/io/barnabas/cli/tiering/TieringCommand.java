@@ -31,6 +31,6 @@ public final class TieringCommand extends CommandGroup {
       throw new AdminException(
           "This needs remote.log.storage.system.enable=true and this release on all nodes.");
     }
-    return responses.orThrow();
+    return responses.firstOrThrow();
   }
 }

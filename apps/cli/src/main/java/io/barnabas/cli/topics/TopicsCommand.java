@@ -280,7 +280,7 @@ public final class TopicsCommand extends CommandGroup {
       if (count < 1) {
         throw new InvalidArgumentException("COUNT must be 1 or more.");
       }
-      ReplicationChange.risk(admin, name, count).ifPresent(out::warn);
+      ReplicationChange.minIsrWarning(admin, name, count).ifPresent(out::warn);
       MoveExecutor executor =
           new MoveExecutor(
               admin, reports, throttle.bytesPerSecond(), MoveExecutor.AT_ONCE, out::progress);

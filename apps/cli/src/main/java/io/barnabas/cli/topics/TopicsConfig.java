@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {TopicsConfig.Get.class, TopicsConfig.Set.class, TopicsConfig.Unset.class})
 final class TopicsConfig extends CommandGroup {
   private static void printOwn(Admin admin, String topic, Output out) {
-    Map<String, String> own = ResourceSettings.ofTopic(topic).own(admin);
+    Map<String, String> own = ResourceSettings.ofTopic(topic).ownValues(admin);
     if (out.isJson()) {
       out.json(own);
     } else if (own.isEmpty()) {

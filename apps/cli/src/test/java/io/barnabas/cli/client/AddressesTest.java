@@ -44,7 +44,7 @@ class AddressesTest {
   void theRequestHasTheEmptyLineThatAWebServerWaitsFor() throws Exception {
     try (ServerSocket server = server()) {
       CompletableFuture<String> request = CompletableFuture.supplyAsync(() -> request(server));
-      PortProtocol.at(address(server), 60_000, false);
+      PortProtocol.probe(address(server), 60_000, false);
       assertThat(request.join()).contains("\r\n\r\n");
     }
   }
@@ -61,8 +61,8 @@ class AddressesTest {
   @Test
   void aServerThatOnlyTakesConnectionsIsSilent() throws Exception {
     try (ServerSocket server = server()) {
-      assertThat(PortProtocol.at(address(server), 5_000, false)).isEqualTo(PortProtocol.SILENT);
-      assertThat(PortProtocol.at(address(server), 5_000, true)).isEqualTo(PortProtocol.UNASKED);
+      assertThat(PortProtocol.probe(address(server), 5_000, false)).isEqualTo(PortProtocol.SILENT);
+      assertThat(PortProtocol.probe(address(server), 5_000, true)).isEqualTo(PortProtocol.UNASKED);
     }
   }
 
@@ -70,7 +70,7 @@ class AddressesTest {
     try (ServerSocket server = server()) {
       CompletableFuture<Void> responded =
           CompletableFuture.runAsync(() -> respond(server, response));
-      PortProtocol port = PortProtocol.at(address(server), 60_000, false);
+      PortProtocol port = PortProtocol.probe(address(server), 60_000, false);
       responded.join();
       return port;
     }

@@ -79,10 +79,10 @@ final class GroupChangeEndpoints {
     }
   }
 
-  private static QueueRedrive.Means means(Caller caller) {
+  private static QueueRedrive.StepResources means(Caller caller) {
     Clock clock = caller.world().clock();
     long endNanos = clock.nanoTime() + REDRIVE_STEP_NANOS;
-    return new QueueRedrive.Means(
+    return new QueueRedrive.StepResources(
         caller.admin(),
         caller.clientProperties(),
         caller.memoryBytes(),

@@ -91,7 +91,7 @@ final class SchemaEndpoints {
     Subjects registry = new Subjects(caller.reports());
     SchemaText tried = new SchemaText(in.schema(), Optional.of(in.type()), in.references());
     return new TrialResult(
-        registry.check(in.subject(), tried),
+        registry.checkCompatibility(in.subject(), tried),
         registry.latest(in.subject()).map(it -> SchemaDiff.of(it.text(), tried)).orElse(List.of()));
   }
 }

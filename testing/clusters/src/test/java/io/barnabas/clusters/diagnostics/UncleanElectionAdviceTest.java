@@ -176,7 +176,7 @@ class UncleanElectionAdviceTest {
       tools.insist(
           "elect",
           reports -> {
-            LeaderElections.unclean(tools.admin(), reports, Set.of(FIRST), results::add);
+            LeaderElections.electUnclean(tools.admin(), reports, Set.of(FIRST), results::add);
             return results;
           });
       assertThat(results)

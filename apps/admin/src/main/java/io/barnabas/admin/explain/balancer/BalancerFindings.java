@@ -22,9 +22,9 @@ public final class BalancerFindings {
   public static List<Finding> ofCluster(BalancerView view) {
     List<Finding> findings = new ArrayList<>();
     BalancerText.progress(view).ifPresent(what -> findings.add(moves(what, view.moves())));
-    findings.addAll(holds(view));
-    waiting(view).ifPresent(findings::add);
-    BalancerText.voter(view)
+    findings.addAll(pauseAndStallFindings(view));
+    waitFinding(view).ifPresent(findings::add);
+    BalancerText.describeVoterReplacement(view)
         .ifPresent(what -> findings.add(Finding.of(BalancerCause.VOTER_REPLACEMENT, what)));
     findings.addAll(maintenance(view, _ -> true));
     return findings;
@@ -50,16 +50,16 @@ public final class BalancerFindings {
     if (!moves.isEmpty()
         || view.absent().stream().anyMatch(each -> each.node() == node)
         || view.stall().filter(it -> it.node().equals(OptionalInt.of(node))).isPresent()) {
-      findings.addAll(holds(view));
+      findings.addAll(pauseAndStallFindings(view));
     }
     if (view.filling().contains(node)) {
-      waiting(view).ifPresent(findings::add);
+      waitFinding(view).ifPresent(findings::add);
     }
     if (view.voterReplacement()
         .filter(it -> it.lost() == node || it.chosen() == node)
         .isPresent()) {
       findings.add(
-          Finding.of(BalancerCause.VOTER_REPLACEMENT, BalancerText.voter(view).orElseThrow()));
+          Finding.of(BalancerCause.VOTER_REPLACEMENT, BalancerText.describeVoterReplacement(view).orElseThrow()));
     }
     return findings;
   }
@@ -77,7 +77,7 @@ public final class BalancerFindings {
     }
     if (!view.moves().isEmpty()
         || view.absent().stream().anyMatch(it -> nodes.contains(it.node()))) {
-      findings.addAll(holds(view));
+      findings.addAll(pauseAndStallFindings(view));
     }
     findings.addAll(maintenance(view, nodes::contains));
     return findings;
@@ -93,25 +93,25 @@ public final class BalancerFindings {
             ShellCommand.of("cluster balance pause"));
   }
 
-  private static Optional<Finding> waiting(BalancerView view) {
+  private static Optional<Finding> waitFinding(BalancerView view) {
     return view.waiting()
         .map(wait ->
-            Finding.of(BalancerCause.BALANCER_WAITS, BalancerText.waiting(view, wait))
+            Finding.of(BalancerCause.BALANCER_WAITS, BalancerText.describeWait(view, wait))
                 .steps(BalancerText.remedy(wait).stream().toList()));
   }
 
-  private static List<Finding> holds(BalancerView view) {
+  private static List<Finding> pauseAndStallFindings(BalancerView view) {
     List<Finding> findings = new ArrayList<>();
     if (view.isPaused()) {
       findings.add(
           Finding.of(
                   BalancerCause.BALANCER_PAUSED,
                   "The balancer is paused: it begins no move, and replaces no lost replica.")
-              .steps(List.of(BalancerText.resume())));
+              .steps(List.of(BalancerText.resumeStep())));
     }
     BalancerText.stall(view)
         .map(stall ->
-            Finding.of(BalancerCause.BALANCER_STALLED, BalancerText.stalled(stall))
+            Finding.of(BalancerCause.BALANCER_STALLED, BalancerText.describeStall(stall))
                 .steps(List.of(BalancerText.remedy(stall))))
         .ifPresent(findings::add);
     return findings;
@@ -122,7 +122,7 @@ public final class BalancerFindings {
     for (Maintenance broker : view.maintenance()) {
       if (wanted.test(broker.node())) {
         findings.add(
-            Finding.of(BalancerCause.MAINTENANCE, BalancerText.maintenance(broker))
+            Finding.of(BalancerCause.MAINTENANCE, BalancerText.describeMaintenance(broker))
                 .step(
                     "When the work is done, end the maintenance.",
                     ShellCommand.of("cluster maintenance", broker.node(), "off")));

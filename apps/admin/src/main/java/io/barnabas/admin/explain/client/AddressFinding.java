@@ -25,7 +25,7 @@ final class AddressFinding {
    * How long a client may take from its first request to its first request for records before it is
    * reported.
    */
-  private static final long PATIENCE_MS = 3_000;
+  private static final long GRACE_MS = 3_000;
 
   private AddressFinding() {}
 
@@ -38,18 +38,18 @@ final class AddressFinding {
             .collect(Collectors.toSet());
     return seen.stream()
         .filter(each -> !arrived.contains(each.key()))
-        .filter(each -> each.nowMs() - each.report().firstSeenMs() >= PATIENCE_MS)
+        .filter(each -> each.nowMs() - each.report().firstSeenMs() >= GRACE_MS)
         .max(Comparator.comparingLong(each -> each.report().lastRequestMs()))
         .flatMap(client ->
             of(client, ask.apply(ClientsQuery.all().ofHosts(List.of(client.key().host())))));
   }
 
   private static Optional<Finding> of(ClientOnNode client, Responses<ClientsReport> ofHost) {
-    SortedMap<Integer, String> unproven = unproven(client, ofHost);
+    SortedMap<Integer, String> unproven = unreachedAddresses(client, ofHost);
     if (unproven.isEmpty()) {
       return Optional.empty();
     }
-    Optional<String> doubt = doubt(client, unproven);
+    Optional<String> doubt = describeSuspiciousAddress(client, unproven);
     boolean isGone =
         client.report().connections() == 0 && !client.isRecent(client.report().lastRequestMs());
     return Optional.of(
@@ -58,7 +58,7 @@ final class AddressFinding {
                 ("The client at %s got metadata from node %s, but has sent no request to a leader"
                         + " or a coordinator.")
                     .formatted(client.key().host(), client.node()))
-            .as(doubt.isPresent() && !isGone ? Severity.WARNING : Severity.NOTE)
+            .withSeverity(doubt.isPresent() && !isGone ? Severity.WARNING : Severity.NOTE)
             .since(client.report().firstSeenMs())
             .because(
                 doubt.map(sentence -> sentence + " ").orElse("")
@@ -79,7 +79,7 @@ final class AddressFinding {
    * Returns, by node, the advertised addresses that neither this client nor another one on its host
    * is known to reach.
    */
-  private static SortedMap<Integer, String> unproven(
+  private static SortedMap<Integer, String> unreachedAddresses(
       ClientOnNode client, Responses<ClientsReport> ofHost) {
     String listener = client.key().listener();
     SortedMap<Integer, String> addresses = new TreeMap<>();
@@ -98,7 +98,7 @@ final class AddressFinding {
     return addresses;
   }
 
-  private static Optional<String> doubt(ClientOnNode client, SortedMap<Integer, String> unproven) {
+  private static Optional<String> describeSuspiciousAddress(ClientOnNode client, SortedMap<Integer, String> unproven) {
     if (!Addresses.isLoopback(client.key().host())
         && unproven.values().stream().map(Addresses::host).anyMatch(Addresses::isLoopback)) {
       return Optional.of(

@@ -49,7 +49,7 @@ public final class ClientExplainer {
       String host = Addresses.parse(name).orElseThrow().getHostAddress();
       responses = ask.apply(ClientsQuery.all().ofHosts(List.of(host)));
     }
-    long nowMs = responses.orThrow().timeMs();
+    long nowMs = responses.firstOrThrow().timeMs();
     ClientsView view = ClientsView.of(responses, MAX_INSTANCES);
     List<ClientOnNode> seen = ClientOnNode.allOf(responses);
     List<Finding> failures = ConnectionFindings.of(responses, seen, isAddress);
@@ -60,7 +60,7 @@ public final class ClientExplainer {
     if (!isNamedIn(responses) && (!isAddress || failures.isEmpty())) {
       Finding notSeen = notSeen(view.ownOnly(), isAddress);
       explanation.finding(
-          failures.isEmpty() && !isBlind(responses) ? notSeen : notSeen.as(Severity.NOTE));
+          failures.isEmpty() && !lacksTooManyReports(responses) ? notSeen : notSeen.withSeverity(Severity.NOTE));
     }
     if (refusals.stream().noneMatch(Finding::isProblem)) {
       AddressFinding.of(seen, ask).ifPresent(explanation::finding);
@@ -78,7 +78,7 @@ public final class ClientExplainer {
    * none, or a running node gave none. A few silent nodes do not matter, because their partitions
    * and clients move to the others.
    */
-  private static boolean isBlind(Responses<ClientsReport> responses) {
+  private static boolean lacksTooManyReports(Responses<ClientsReport> responses) {
     return responses.missing().size() >= responses.byNode().size()
         || !responses.missing().stream().allMatch(MissingNode::isSilent);
   }
@@ -109,7 +109,7 @@ public final class ClientExplainer {
   private static Explanation.Builder withUnknowns(
       Explanation.Builder explanation, Responses<ClientsReport> responses, ClientsView view) {
     explanation.unknowns(Unknown.of(responses.missing()));
-    if (isBlind(responses)) {
+    if (lacksTooManyReports(responses)) {
       explanation.cannotTell(Unknown.of(responses.missing()));
     }
     if (view.ownOnly()) {
@@ -154,6 +154,6 @@ public final class ClientExplainer {
             .sorted(Comparator.comparingDouble(TopicTraffic::bytesPerSecond).reversed())
             .map(each -> "%s (%s)".formatted(each.topic(), Amounts.rate(each.bytesPerSecond())))
             .toList();
-    return topics.isEmpty() ? "" : beginning + Amounts.some(busiestFirst) + ".";
+    return topics.isEmpty() ? "" : beginning + Amounts.abbreviatedList(busiestFirst) + ".";
   }
 }

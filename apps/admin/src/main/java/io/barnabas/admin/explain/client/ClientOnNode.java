@@ -38,7 +38,7 @@ record ClientOnNode(int node, long nowMs, ClientReport report) {
   }
 
   /** Formats a number of occurrences, such as {@code once} or {@code 3 times}. */
-  static String times(long count) {
+  static String formatOccurrences(long count) {
     return count == 1 ? "once" : Amounts.count(count, "time");
   }
 
@@ -48,7 +48,7 @@ record ClientOnNode(int node, long nowMs, ClientReport report) {
   }
 
   /** Formats the node and the client's host, such as {@code Node 2, from 10.0.0.5}. */
-  String place() {
+  String describeNodeAndHost() {
     return "Node %s, from %s".formatted(node, key().host());
   }
 }

@@ -30,7 +30,7 @@ final class ConnectionFindings {
           .formatted(
               node,
               failure.host(),
-              ClientOnNode.times(failure.count()),
+              ClientOnNode.formatOccurrences(failure.count()),
               Amounts.duration(ageMs()),
               failure.message().replaceFirst("(?<![.?])$", "."));
     }
@@ -52,7 +52,7 @@ final class ConnectionFindings {
     boolean isNamed = all.stream().anyMatch(each -> each.failure().clientId().isPresent());
     return all.stream()
         .filter(each ->
-            isAddress || each.failure().clientId().isPresent() || (!isNamed && mayBeOf(each, seen)))
+            isAddress || each.failure().clientId().isPresent() || (!isNamed && mayBelongToClient(each, seen)))
         .sorted(Comparator.comparingLong(OnNode::ageMs))
         .collect(
             Collectors.groupingBy(
@@ -71,7 +71,7 @@ final class ConnectionFindings {
    * client. That is so if the client was never seen, or was seen at that host and has been
    * disconnected since before the failure.
    */
-  private static boolean mayBeOf(OnNode each, List<ClientOnNode> seen) {
+  private static boolean mayBelongToClient(OnNode each, List<ClientOnNode> seen) {
     FailedConnection failure = each.failure();
     List<ClientOnNode> atHost =
         seen.stream().filter(client -> client.key().host().equals(failure.host())).toList();
@@ -89,13 +89,13 @@ final class ConnectionFindings {
         describe(newest)
             .since(same.stream().mapToLong(each -> each.failure().firstMs()).min())
             .details(same.stream().limit(MAX_DETAILS).map(OnNode::detail).toList());
-    if (same.stream().allMatch(each -> isOver(each, seen))) {
-      return finding.as(Severity.NOTE);
+    if (same.stream().allMatch(each -> isResolved(each, seen))) {
+      return finding.withSeverity(Severity.NOTE);
     }
     return isAddress || newest.clientId().isPresent()
         ? finding
         : finding
-            .as(Severity.WARNING)
+            .withSeverity(Severity.WARNING)
             .details(
                 List.of(
                     "No client id could be read from these connections. Compare their address"
@@ -106,7 +106,7 @@ final class ConnectionFindings {
    * Returns whether a connection failure is resolved: it is old, or the same client has connected
    * successfully since.
    */
-  private static boolean isOver(OnNode each, List<ClientOnNode> seen) {
+  private static boolean isResolved(OnNode each, List<ClientOnNode> seen) {
     FailedConnection failure = each.failure();
     return each.ageMs() > ClientOnNode.RECENT_MS
         || seen.stream()

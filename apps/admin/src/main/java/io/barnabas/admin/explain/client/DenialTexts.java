@@ -28,7 +28,7 @@ final class DenialTexts {
           .step("See the principal's ACLs:", list);
     }
     Denial denial = refusal.denial().get();
-    String operation = word(denial.operation());
+    String operation = toCliSpelling(denial.operation());
     Optional<Resource> resource = refusal.resource();
     Finding finding =
         Finding.of(
@@ -41,11 +41,11 @@ final class DenialTexts {
                         .map(DenialTexts::text)
                         .orElse("a resource that you may not describe")));
     return switch (denial.reason()) {
-      case DENIED_BY_ACL -> denied(finding, denial.acl().orElseThrow(), resource);
+      case DENIED_BY_ACL -> withDenyingAcl(finding, denial.acl().orElseThrow(), resource);
       case NO_ACL_ALLOWS -> {
         Finding because = finding.because("No ACL allows it.");
         yield resource
-            .map(each -> because.steps(toAllow(client, operation, each)))
+            .map(each -> because.steps(stepsToAllow(client, operation, each)))
             .orElseGet(() -> because.step("See the principal's ACLs:", list));
       }
       case NOT_A_NODE ->
@@ -60,7 +60,7 @@ final class DenialTexts {
    * Returns the steps that create an ACL for a denied operation. For a denied Describe they suggest
    * Write or Read, which imply it, because producers and consumers fail at Describe first.
    */
-  private static List<Step> toAllow(ClientKey client, String operation, Resource resource) {
+  private static List<Step> stepsToAllow(ClientKey client, String operation, Resource resource) {
     // The client chooses the name, and must not be able to make us suggest an ACL for all
     // resources.
     if (resource.name().equals(ResourcePattern.WILDCARD_RESOURCE)) {
@@ -68,7 +68,7 @@ final class DenialTexts {
     }
     Function<String, ShellCommand> allow =
         what ->
-            on(ShellCommand.of("acls create", what).option("--user", client.principal()), resource);
+            withResourceOption(ShellCommand.of("acls create", what).option("--user", client.principal()), resource);
     if (!operation.equals("describe")) {
       return List.of(Step.of("If it should be allowed:", allow.apply(operation)));
     }
@@ -84,13 +84,13 @@ final class DenialTexts {
     };
   }
 
-  private static Finding denied(Finding finding, DenyingAcl acl, Optional<Resource> resource) {
+  private static Finding withDenyingAcl(Finding finding, DenyingAcl acl, Optional<Resource> resource) {
     Finding because =
         finding.because(
             "An ACL denies %s the operation %s on %s%s from %s, and overrides all that allow it."
                 .formatted(
                     acl.principal(),
-                    word(acl.operation()),
+                    toCliSpelling(acl.operation()),
                     acl.isPrefix() ? "names that begin with " : "",
                     acl.resourceName(),
                     acl.host().equals("*") ? "any host" : acl.host()));
@@ -98,8 +98,8 @@ final class DenialTexts {
       return because;
     }
     ShellCommand delete =
-        on(
-            ShellCommand.of("acls delete", word(acl.operation())).option("--user", acl.principal()),
+        withResourceOption(
+            ShellCommand.of("acls delete", toCliSpelling(acl.operation())).option("--user", acl.principal()),
             new Resource(resource.get().type(), acl.resourceName()));
     return because.step(
         "If it should be allowed, delete that ACL. This also deletes those that differ only in host"
@@ -107,22 +107,22 @@ final class DenialTexts {
         acl.isPrefix() ? delete.flag("--prefix") : delete);
   }
 
-  private static ShellCommand on(ShellCommand command, Resource resource) {
+  private static ShellCommand withResourceOption(ShellCommand command, Resource resource) {
     return switch (resource.type()) {
       case "CLUSTER" -> command.flag("--cluster");
       case "USER" -> command.option("--token-owner", resource.name());
-      default -> command.option("--" + word(resource.type()), resource.name());
+      default -> command.option("--" + toCliSpelling(resource.type()), resource.name());
     };
   }
 
   private static String text(Resource resource) {
     return resource.type().equals("CLUSTER")
         ? "the cluster"
-        : "the %s %s".formatted(word(resource.type()), resource.name());
+        : "the %s %s".formatted(toCliSpelling(resource.type()), resource.name());
   }
 
   /** Converts an enum constant's name to its command-line spelling, such as describe-configs. */
-  private static String word(String constant) {
+  private static String toCliSpelling(String constant) {
     return constant.toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

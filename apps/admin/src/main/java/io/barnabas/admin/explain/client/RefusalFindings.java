@@ -65,10 +65,10 @@ final class RefusalFindings {
     String detail() {
       return "%s: %s got %s %s, last %s."
           .formatted(
-              client.place(),
+              client.describeNodeAndHost(),
               refusal.api(),
               refusal.error(),
-              ClientOnNode.times(refusal.count()),
+              ClientOnNode.formatOccurrences(refusal.count()),
               client.ago(refusal.lastMs()));
     }
   }
@@ -117,18 +117,18 @@ final class RefusalFindings {
             .since(same.stream().mapToLong(each -> each.refusal().firstMs()).min())
             .details(same.stream().limit(MAX_DETAILS).map(OnNode::detail).toList());
     if (same.stream().noneMatch(each -> each.client().isRecent(each.refusal().lastMs()))) {
-      return finding.as(Severity.NOTE);
+      return finding.withSeverity(Severity.NOTE);
     }
     // A later write does not bring back a record that was dropped.
     boolean isDropped =
         Stream.of(
                 ClientCause.RECORD_TOO_LARGE, ClientCause.INVALID_RECORD, ClientCause.WRONG_SCHEMA)
             .anyMatch(finding::is);
-    if (!isDropped && same.stream().limit(MAX_DETAILS).allMatch(each -> isOver(each, seen))) {
-      return finding.as(Severity.NOTE).details(List.of("Later requests have succeeded."));
+    if (!isDropped && same.stream().limit(MAX_DETAILS).allMatch(each -> isResolved(each, seen))) {
+      return finding.withSeverity(Severity.NOTE).details(List.of("Later requests have succeeded."));
     }
     return finding.is(ClientCause.REQUEST_REFUSED) && newest.isLasting()
-        ? finding.as(Severity.WARNING)
+        ? finding.withSeverity(Severity.WARNING)
         : finding;
   }
 
@@ -136,7 +136,7 @@ final class RefusalFindings {
    * Returns whether a refusal is resolved: the client has since made requests on any node, for the
    * same topic if there is one, without being refused again.
    */
-  private static boolean isOver(OnNode each, List<ClientOnNode> seen) {
+  private static boolean isResolved(OnNode each, List<ClientOnNode> seen) {
     Optional<String> topic = each.refusal().topic();
     String api = each.refusal().api();
     long afterMs = each.refusal().lastMs() + RETRY_MS;
@@ -151,14 +151,14 @@ final class RefusalFindings {
     }
     return own.anyMatch(client ->
         (!api.equals(ApiKeys.FETCH.name)
-                && uses(client.produced(), topic.get(), afterMs)
+                && hasUsedTopicAfter(client.produced(), topic.get(), afterMs)
                 && client.produceTimes().filter(t -> t.lastMs() > afterMs).isPresent())
             || (!api.equals(ApiKeys.PRODUCE.name)
-                && uses(client.fetched(), topic.get(), each.refusal().lastMs())
+                && hasUsedTopicAfter(client.fetched(), topic.get(), each.refusal().lastMs())
                 && client.lastFetchMs().orElse(0) > afterMs));
   }
 
-  private static boolean uses(List<TopicTraffic> topics, String topic, long afterMs) {
+  private static boolean hasUsedTopicAfter(List<TopicTraffic> topics, String topic, long afterMs) {
     return topics.stream().anyMatch(each -> each.topic().equals(topic) && each.lastMs() > afterMs);
   }
 }

@@ -22,42 +22,42 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
       return DenialTexts.describe(client.key(), refusal);
     }
     if (refusal.isOfSchemaCheck()) {
-      return schemaCheck();
+      return schemaCheckFinding();
     }
     return switch (error) {
       case NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND ->
           of(ClientCause.NOT_ENOUGH_REPLICAS)
               .steps(
-                  aboutPartition(
+                  partitionSteps(
                       "With acks=all, the ISR needs min.insync.replicas. See why it is smaller:"));
       case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
           of(ClientCause.RECORD_TOO_LARGE)
               .step("Send smaller records or batches, or compress them.")
               .steps(
-                  aboutTopic(
+                  topicSteps(
                       "Or raise the topic's max.message.bytes, and segment.bytes if that is lower."
                           + " See its settings:",
                       "topics config get"));
       case INVALID_RECORD, CORRUPT_MESSAGE, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE ->
           of(ClientCause.INVALID_RECORD)
               .steps(
-                  aboutTopic(
+                  topicSteps(
                       "Compare the records' keys and timestamps with the topic's settings:",
                       "topics config get"));
-      case KAFKA_STORAGE_ERROR -> storage();
+      case KAFKA_STORAGE_ERROR -> storageFinding();
       case REQUEST_TIMED_OUT ->
           isWrite()
               ? of(ClientCause.WRITE_TIMED_OUT)
-                  .steps(aboutPartition("See which replica is behind:"))
+                  .steps(partitionSteps("See which replica is behind:"))
               : of(ClientCause.REQUEST_REFUSED);
       case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID ->
           of(ClientCause.UNKNOWN_TOPIC)
               .because("The topic or the partition does not exist.")
               .steps(
-                  aboutTopic(
+                  topicSteps(
                       "Correct the name in the client, or create the topic:", "topics create"));
       case LEADER_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER, LISTENER_NOT_FOUND ->
-          of(ClientCause.NO_LEADER).steps(aboutPartition("See the partition's leader:"));
+          of(ClientCause.NO_LEADER).steps(partitionSteps("See the partition's leader:"));
       case PRODUCER_FENCED, INVALID_PRODUCER_EPOCH ->
           of(ClientCause.PRODUCER_FENCED)
               .because(
@@ -83,7 +83,7 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
     };
   }
 
-  private Finding schemaCheck() {
+  private Finding schemaCheckFinding() {
     if (error == Errors.NOT_ENOUGH_REPLICAS) {
       return of(ClientCause.NOT_ENOUGH_REPLICAS)
           .step("See the registry's topic:", ShellCommand.of("explain topic", "_schemas"));
@@ -93,22 +93,22 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
             ? Finding.of(
                     ClientCause.WRONG_SCHEMA,
                     "%s have records that fail the schema validation. They are stored."
-                        .formatted(requests()))
+                        .formatted(describeRequests()))
                 .because(ErrorMessages.sentence(refusal.message().orElseThrow()))
-                .as(Severity.WARNING)
+                .withSeverity(Severity.WARNING)
             : of(ClientCause.WRONG_SCHEMA);
     return finding
         .step(
             "Give the producer a serializer that uses this cluster's registry, with the default"
                 + " subject names.")
         .steps(
-            aboutTopic(
+            topicSteps(
                 "Or change key.schema.validation or value.schema.validation. See the topic's"
                     + " settings:",
                 "topics config get"));
   }
 
-  private Finding storage() {
+  private Finding storageFinding() {
     ShellCommand node = ShellCommand.of("explain node", client.node());
     return refusal.message().filter(Refusal.DISK_FULL::equals).isPresent()
         ? of(ClientCause.DISK_FULL)
@@ -127,13 +127,13 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
     String sentence = refusal.message().orElseGet(error::message);
     String what =
         client.isRecent(refusal.lastMs())
-            ? "%s fail with %s.".formatted(requests(), refusal.error())
+            ? "%s fail with %s.".formatted(describeRequests(), refusal.error())
             : "%s failed with %s, last %s."
-                .formatted(requests(), refusal.error(), client.ago(refusal.lastMs()));
+                .formatted(describeRequests(), refusal.error(), client.ago(refusal.lastMs()));
     return Finding.of(cause, what).because(sentence.endsWith(".") ? sentence : sentence + ".");
   }
 
-  private String requests() {
+  private String describeRequests() {
     Optional<String> target =
         refusal
             .topic()
@@ -150,12 +150,12 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
         + (refusal.offset().isPresent() ? " at offset " + refusal.offset().getAsLong() : "");
   }
 
-  private List<Step> aboutTopic(String text, String command) {
+  private List<Step> topicSteps(String text, String command) {
     return refusal.topic().map(topic -> Step.of(text, ShellCommand.of(command, topic))).stream()
         .toList();
   }
 
-  private List<Step> aboutPartition(String text) {
+  private List<Step> partitionSteps(String text) {
     if (refusal.topic().isEmpty() || refusal.partition().isEmpty()) {
       return List.of(Step.of(text, ShellCommand.of("explain cluster")));
     }

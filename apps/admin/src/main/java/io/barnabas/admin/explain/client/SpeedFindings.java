@@ -47,20 +47,20 @@ final class SpeedFindings {
           >= SLOW_MS * ENOUGH_REQUESTS;
     }
 
-    String parts() {
+    String describeLatencyPhases() {
       String waits =
           isWrite
               ? "%s to append, %s for the disk, %s for followers"
-                  .formatted(ms(times.localMs()), ms(times.diskMs()), ms(times.replicasMs()))
+                  .formatted(formatMillis(times.localMs()), formatMillis(times.diskMs()), formatMillis(times.replicasMs()))
               : "%s to read, %s waiting for new records"
-                  .formatted(ms(times.localMs()), ms(times.recordsMs()));
+                  .formatted(formatMillis(times.localMs()), formatMillis(times.recordsMs()));
       return "%s: a %s takes %s, %s to send and %s throttled (average of %s, last %s)."
           .formatted(
-              client.place(),
+              client.describeNodeAndHost(),
               isWrite ? "write" : "fetch",
               waits,
-              ms(times.sendMs()),
-              ms(times.throttleMs()),
+              formatMillis(times.sendMs()),
+              formatMillis(times.throttleMs()),
               Amounts.count(times.requests()),
               client.ago(times.lastMs()));
     }
@@ -81,7 +81,7 @@ final class SpeedFindings {
    * nothing is slow.
    */
   static List<String> facts(List<ClientOnNode> seen) {
-    return slowestFirst(seen).stream().limit(MAX_FACTS).map(Timed::parts).toList();
+    return slowestFirst(seen).stream().limit(MAX_FACTS).map(Timed::describeLatencyPhases).toList();
   }
 
   /**
@@ -92,11 +92,11 @@ final class SpeedFindings {
     Stream<Finding> throttled =
         seen.stream()
             .flatMap(client ->
-                client.report().throttling().stream().map(each -> throttled(client, each)));
+                client.report().throttling().stream().map(each -> throttlingFinding(client, each)));
     Stream<Finding> slow =
         slowestFirst(seen).stream()
             .filter(each -> each.isSlow() && each.client().isRecent(each.times().lastMs()))
-            .map(SpeedFindings::slow);
+            .map(SpeedFindings::slowRequestsFinding);
     Set<String> causes = new HashSet<>();
     return Stream.concat(throttled, slow)
         .sorted(Comparator.comparing(Finding::severity))
@@ -104,7 +104,7 @@ final class SpeedFindings {
         .toList();
   }
 
-  private static Finding throttled(ClientOnNode client, Throttling pauses) {
+  private static Finding throttlingFinding(ClientOnNode client, Throttling pauses) {
     String limit =
         pauses.quota().endsWith("_byte_rate")
             ? Amounts.rate(pauses.limit())
@@ -118,7 +118,7 @@ final class SpeedFindings {
             "Node %s %s the client at %s."
                 .formatted(
                     client.node(), isOver ? "has throttled" : "throttles", client.key().host()))
-        .as(isOver ? Severity.NOTE : Severity.WARNING)
+        .withSeverity(isOver ? Severity.NOTE : Severity.WARNING)
         .since(pauses.firstMs())
         .because(
             "The quota %s allows %s on each node, for all clients that share it."
@@ -128,20 +128,20 @@ final class SpeedFindings {
                 "%s, %s in all, last %s."
                     .formatted(
                         Amounts.count(pauses.count(), "pause"),
-                        ms((double) pauses.pausedMs()),
+                        formatMillis((double) pauses.pausedMs()),
                         client.ago(pauses.lastMs()))))
         .step(
             "Find the quota, and raise it with 'barnabas quotas set' if the client needs more:",
             ShellCommand.of("quotas list"));
   }
 
-  private static Finding slow(Timed timed) {
+  private static Finding slowRequestsFinding(Timed timed) {
     RequestTimes times = timed.times();
     int node = timed.client().node();
     String what =
         "%s node %s take %s on average."
             .formatted(
-                timed.isWrite() ? "Writes to" : "Fetches from", node, ms(timed.unthrottledMs()));
+                timed.isWrite() ? "Writes to" : "Fetches from", node, formatMillis(timed.unthrottledMs()));
     double mostMs =
         Math.max(
             Math.max(times.localMs(), times.sendMs()),
@@ -151,7 +151,7 @@ final class SpeedFindings {
       return Finding.of(ClientCause.SLOW_REPLICAS, what)
           .because(
               "With acks=all, they wait %s for the slowest follower in the ISR."
-                  .formatted(ms(mostMs)))
+                  .formatted(formatMillis(mostMs)))
           .step(
               "See which follower is behind:",
               busiestTopic(timed.client())
@@ -160,7 +160,7 @@ final class SpeedFindings {
     }
     if (times.diskMs() >= mostMs) {
       return Finding.of(ClientCause.SLOW_DISK, what)
-          .because("They wait %s for the leader's fsync.".formatted(ms(mostMs)))
+          .because("They wait %s for the leader's fsync.".formatted(formatMillis(mostMs)))
           .step("See what loads the node's disks:", explainNode);
     }
     if (times.sendMs() >= mostMs) {
@@ -168,14 +168,14 @@ final class SpeedFindings {
           .because(
               ("Sending a response takes %s: the client reads slowly, the network is slow, or the"
                       + " records are not in the page cache.")
-                  .formatted(ms(mostMs)))
+                  .formatted(formatMillis(mostMs)))
           .step("Check the client's CPU and its network, or lower its fetch.max.bytes.");
     }
     return Finding.of(ClientCause.SLOW_PROCESSING, what)
         .because(
             "The node needs %s to %s: it lacks CPU, or its disk is slow."
                 .formatted(
-                    ms(mostMs), timed.isWrite() ? "validate and append" : "find the records"))
+                    formatMillis(mostMs), timed.isWrite() ? "validate and append" : "find the records"))
         .step("See what loads the node:", explainNode);
   }
 
@@ -185,7 +185,7 @@ final class SpeedFindings {
         .map(TopicTraffic::topic);
   }
 
-  private static String ms(double millis) {
+  private static String formatMillis(double millis) {
     return String.format(Locale.ROOT, millis < 10 ? "%.1f ms" : "%,.0f ms", millis);
   }
 }

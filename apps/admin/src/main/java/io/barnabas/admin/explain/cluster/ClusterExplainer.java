@@ -88,7 +88,7 @@ public final class ClusterExplainer {
     return health
         .view()
         .map(view -> new ClusterExplainer("The cluster", reports, health).cluster(admin, view))
-        .orElseGet(() -> starting("The cluster", health));
+        .orElseGet(() -> explainStartingNode("The cluster", health));
   }
 
   /**
@@ -102,7 +102,7 @@ public final class ClusterExplainer {
         .view()
         .map(view ->
             new ClusterExplainer("Node " + id, reports, health).node(view, member(view, id)))
-        .orElseGet(() -> starting("Node " + id, health));
+        .orElseGet(() -> explainStartingNode("Node " + id, health));
   }
 
   private static Member member(ClusterView view, int id) {
@@ -117,9 +117,9 @@ public final class ClusterExplainer {
    * Returns the explanation for when the queried node is still starting, and can report only the
    * state of its quorum.
    */
-  private static Explanation starting(String subject, ClusterHealth health) {
+  private static Explanation explainStartingNode(String subject, ClusterHealth health) {
     return Explanation.of(subject, Times.nowMs())
-        .findings(List.of(ClusterAdvice.onStart(health.quorumView())))
+        .findings(List.of(ClusterAdvice.startingNodeFinding(health.quorumView())))
         .build();
   }
 
@@ -128,10 +128,10 @@ public final class ClusterExplainer {
     for (Finding finding : problems(view)) {
       // Perhaps only this machine cannot reach the node. Its gap makes the verdict "cannot tell".
       boolean isOnlySilent = finding.is(ClusterCause.NODE_SILENT) && view.showsNoProblem();
-      if (finding.is(ClusterCause.NO_ACTIVE_CONTROLLER) && isOnlySlow(view)) {
+      if (finding.is(ClusterCause.NO_ACTIVE_CONTROLLER) && isQuorumMerelySlow(view)) {
         out.cannotTell(Unknown.Reason.NO_RESPONSE, "The quorum was not described in time.");
       } else {
-        out.finding(isOnlySilent ? finding.as(Severity.NOTE) : finding);
+        out.finding(isOnlySilent ? finding.withSeverity(Severity.NOTE) : finding);
       }
     }
     view.tiering()
@@ -139,7 +139,7 @@ public final class ClusterExplainer {
         .ifPresent(out::finding);
     out.findings(view.losses().findings());
     UnsupportedRecords.finding(view.unsupportedSchemaRecords()).ifPresent(out::finding);
-    out.findings(ofRunningNodes(view));
+    out.findings(findingsAboutRunningNodes(view));
     // Failing steps of mirrors are already reported as failing background tasks.
     MirrorFindings.read(admin, reports, nodes.byNode().keySet(), Optional.empty()).stream()
         .filter(finding -> !finding.is(MirrorCause.MIRROR_STEP_FAILS))
@@ -164,7 +164,7 @@ public final class ClusterExplainer {
     if (view.members().stream().noneMatch(member -> member.state() == Member.State.SILENT)) {
       notes.addAll(longTransactions(admin));
     }
-    notes.forEach(note -> out.finding(note.as(Severity.NOTE)));
+    notes.forEach(note -> out.finding(note.withSeverity(Severity.NOTE)));
     out.fact(
         "%s %s, %s and %s: %s offline, %s under-replicated."
             .formatted(
@@ -180,11 +180,11 @@ public final class ClusterExplainer {
         .ifPresent(id -> out.fact("Node %s is the active controller.".formatted(id)));
     view.tasks().backupSentence().ifPresent(out::fact);
     addGaps(view, _ -> true);
-    return withEvents(EventsQuery.latest(Explanation.MAX_EVENTS));
+    return buildWithEvents(EventsQuery.latest(Explanation.MAX_EVENTS));
   }
 
   /** Whether the active controller responds, although the quorum's description came too late. */
-  private boolean isOnlySlow(ClusterView view) {
+  private boolean isQuorumMerelySlow(ClusterView view) {
     return view.quorum().state() == QuorumView.State.UNKNOWN
         && nodes.byNode().entrySet().stream()
             .anyMatch(it ->
@@ -195,7 +195,7 @@ public final class ClusterExplainer {
    * Returns the findings that do not make a partition unavailable: failing tasks, flapping nodes,
    * stray folders and exhausted heap shares.
    */
-  private List<Finding> ofRunningNodes(ClusterView view) {
+  private List<Finding> findingsAboutRunningNodes(ClusterView view) {
     List<Finding> findings = new ArrayList<>(TaskFindings.of(view.tasks(), nowMs));
     ClusterHistory recent = ClusterHistory.read(reports, StabilityFindings.query(nowMs));
     findings.addAll(new StabilityFindings(view.members(), recent.events()).all());
@@ -216,7 +216,7 @@ public final class ClusterExplainer {
   private void addGaps(ClusterView view, IntPredicate concerns) {
     List<MissingNode> missing =
         nodes.missing().stream().filter(it -> concerns.test(it.node())).toList();
-    out.gaps(brokers.gaps(missing));
+    out.addGaps(brokers.gaps(missing));
     for (int id : view.late()) {
       if (concerns.test(id) && missing.stream().noneMatch(it -> it.node() == id && it.isSilent())) {
         out.cannotTell(
@@ -263,10 +263,10 @@ public final class ClusterExplainer {
             .filter(each ->
                 each.node().equals(OptionalInt.of(id))
                     || each.is(ClusterCause.NO_ACTIVE_CONTROLLER))
-            .map(each -> each.at(OptionalInt.empty()))
+            .map(each -> each.onNode(OptionalInt.empty()))
             .toList();
     out.findings(problems);
-    ofRunningNodes(view).stream()
+    findingsAboutRunningNodes(view).stream()
         .filter(it -> it.node().equals(OptionalInt.of(id)))
         .forEach(out::finding);
     // Without an active controller, the advice is about the quorum alone.
@@ -274,9 +274,9 @@ public final class ClusterExplainer {
         && problems.stream().allMatch(it -> it.is(ClusterCause.NO_ACTIVE_CONTROLLER))) {
       out.finding(
           member.state() == Member.State.FENCED
-              ? brokers.fenced(id, view.hasSpareBrokersFor(id))
+              ? brokers.fencedBrokerFinding(id, view.hasSpareBrokersFor(id))
               : Finding.of(ClusterCause.NODE_SILENT, "Node %s does not respond.".formatted(id))
-                  .step(ClusterAdvice.toStart(List.of(id))));
+                  .step(ClusterAdvice.restartAdvice(List.of(id))));
     }
     BalancerQuery moves = BalancerQuery.page(0, BalancerQuery.MAX_LIMIT);
     BalancerView.of(reports.ask(nodes.byNode().keySet(), moves).byNode())
@@ -299,7 +299,7 @@ public final class ClusterExplainer {
     report.ifPresent(it ->
         out.fact("It has run for %s.".formatted(Amounts.duration(it.timeMs() - it.startedMs()))));
     addGaps(view, node -> node == id);
-    return withEvents(EventsQuery.latest(Explanation.MAX_EVENTS).ofNode(id));
+    return buildWithEvents(EventsQuery.latest(Explanation.MAX_EVENTS).ofNode(id));
   }
 
   private void addUsage(int id, NodeReport report) {
@@ -310,7 +310,7 @@ public final class ClusterExplainer {
     }
     out.findings(SetAsideFindings.of(reports.ask(id, SetAsideQuery.ALL)));
     Responses<ClientsReport> clients = reports.ask(id, ClientsQuery.top(UsageFindings.MAX_NAMED));
-    UsageFindings.load(id, report, clients.first().map(ClientsReport::clients).orElse(List.of()))
+    UsageFindings.nodeLoadFinding(id, report, clients.first().map(ClientsReport::clients).orElse(List.of()))
         .ifPresent(out::finding);
     out.unknowns(brokers.gaps(clients.missing()));
   }
@@ -337,7 +337,7 @@ public final class ClusterExplainer {
    * Adds the latest events about nodes, and builds the explanation. Events of partitions are left
    * out, because they would crowd out the others.
    */
-  private Explanation withEvents(EventsQuery query) {
+  private Explanation buildWithEvents(EventsQuery query) {
     ClusterHistory history =
         ClusterHistory.read(reports, query.ofKinds(EventSubject.NODES.kinds()));
     return out.events(history.events()).unknowns(history.unknowns()).build();

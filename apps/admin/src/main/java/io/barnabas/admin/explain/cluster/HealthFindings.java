@@ -41,9 +41,9 @@ record HealthFindings(
    * about partitions.
    */
   List<Finding> all() {
-    List<Finding> causes = new ArrayList<>(ClusterAdvice.on(view, this::disk));
+    List<Finding> causes = new ArrayList<>(ClusterAdvice.findings(view, this::disk));
     causes.replaceAll(
-        each -> each.is(TopicCause.BROKER_FENCED) ? fenced(each.node().getAsInt()) : each);
+        each -> each.is(TopicCause.BROKER_FENCED) ? fencedBrokerFinding(each.node().getAsInt()) : each);
     // Only a missing controller comes before a hung disk.
     causes.addAll(view.activeController().isPresent() ? 0 : 1, hungDisks());
     List<Finding> rest = new ArrayList<>(replicas);
@@ -54,7 +54,7 @@ record HealthFindings(
       all.add(withEffects(cause, effects));
     }
     all.addAll(rest);
-    unexplained(all).ifPresent(all::add);
+    unexplainedPartitionsFinding(all).ifPresent(all::add);
     return all;
   }
 
@@ -71,7 +71,7 @@ record HealthFindings(
   private static Finding withEffects(Finding cause, List<Finding> effects) {
 
     return cause
-        .as(
+        .withSeverity(
             Stream.concat(Stream.of(cause), effects.stream())
                 .map(Finding::severity)
                 .min(Comparator.naturalOrder())
@@ -80,15 +80,15 @@ record HealthFindings(
         .steps(
             effects.stream()
                 .flatMap(effect -> effect.steps().stream())
-                .filter(UncleanElectionAdvice::includes)
+                .filter(UncleanElectionAdvice::isUncleanElection)
                 .toList());
   }
 
-  private Finding fenced(int node) {
+  private Finding fencedBrokerFinding(int node) {
     return brokers
-        .fenced(node, view.hasSpareBrokersFor(node))
-        .at(OptionalInt.of(node))
-        .details(view.balancer().flatMap(it -> BalancerText.healing(it, node)).stream().toList());
+        .fencedBrokerFinding(node, view.hasSpareBrokersFor(node))
+        .onNode(OptionalInt.of(node))
+        .details(view.balancer().flatMap(it -> BalancerText.describeReplicaReplacement(it, node)).stream().toList());
   }
 
   private Finding disk(int node, String directory, TopicCause cause, String remedy) {
@@ -98,7 +98,7 @@ record HealthFindings(
             .filter(disk -> disk.directory().equals(directory))
             .findFirst();
     if (cause == TopicCause.DISK_FAILED) {
-      Finding failed = diskThat(node, directory, cause, "has failed").step(remedy);
+      Finding failed = diskFinding(node, directory, cause, "has failed").step(remedy);
       return report
           .flatMap(DiskReport::failure)
           .map(ErrorMessages::sentence)
@@ -107,16 +107,16 @@ record HealthFindings(
     }
     boolean takesRecords = report.filter(it -> it.state() == DiskState.OK).isPresent();
     Finding full =
-        diskThat(node, directory, cause, takesRecords ? "is nearly full" : "is full")
-            .as(takesRecords ? Severity.WARNING : Severity.ERROR)
+        diskFinding(node, directory, cause, takesRecords ? "is nearly full" : "is full")
+            .withSeverity(takesRecords ? Severity.WARNING : Severity.ERROR)
             .step(remedy);
     return report.map(it -> UsageFindings.withUsage(full, it)).orElse(full);
   }
 
-  private Finding diskThat(int node, String directory, TopicCause cause, String state) {
+  private Finding diskFinding(int node, String directory, TopicCause cause, String state) {
     return Finding.of(cause, "The disk of %s on node %s %s.".formatted(directory, node, state))
-        .as(Severity.ERROR)
-        .at(OptionalInt.of(node))
+        .withSeverity(Severity.ERROR)
+        .onNode(OptionalInt.of(node))
         .since(
             brokers.diskProblem(node).filter(event -> event.cause().equals(cause.name())).stream()
                 .mapToLong(Event::timeMs)
@@ -132,7 +132,7 @@ record HealthFindings(
     nodes.forEach((node, report) ->
         report.disks().stream()
             .filter(disk -> disk.state() == DiskState.HUNG)
-            .map(disk -> diskThat(node, disk.directory(), TopicCause.DISK_HUNG, "does not respond"))
+            .map(disk -> diskFinding(node, disk.directory(), TopicCause.DISK_HUNG, "does not respond"))
             .forEach(finding ->
                 hung.add(finding.step("Check the kernel log of node %s.".formatted(node)))));
     return hung;
@@ -142,7 +142,7 @@ record HealthFindings(
    * Returns a finding with the number of offline or under-replicated partitions, unless another
    * finding of that severity already explains them.
    */
-  private Optional<Finding> unexplained(List<Finding> found) {
+  private Optional<Finding> unexplainedPartitionsFinding(List<Finding> found) {
     List<Severity> severities =
         found.stream()
             .filter(finding -> !finding.is(ClusterCause.NODE_SILENT))

@@ -54,12 +54,12 @@ final class HeapFindings {
                 lent);
     Finding finding =
         Finding.of(ClusterCause.HEAP_SHARE_FULL, what)
-            .at(OptionalInt.of(node))
+            .onNode(OptionalInt.of(node))
             .because(why)
             .details(List.of("At the limit: " + use.atLimit()))
             .step(
                 "Reduce what the share holds, or give the node a larger heap (-Xmx in"
                     + " BARNABAS_JVM_OPTIONS).");
-    return use.holdsUpClients() ? finding : finding.as(Severity.NOTE);
+    return use.holdsUpClients() ? finding : finding.withSeverity(Severity.NOTE);
   }
 }

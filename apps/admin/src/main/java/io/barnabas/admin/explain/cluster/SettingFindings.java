@@ -24,26 +24,26 @@ final class SettingFindings {
     Map<OverriddenSetting, List<Integer>> shared = new LinkedHashMap<>();
     nodes.forEach((id, report) -> {
       if (!report.disks().isEmpty() && report.disks().stream().allMatch(DiskReport::isCordoned)) {
-        findings.add(cordoned(id));
+        findings.add(cordonedBrokerFinding(id));
       }
       for (OverriddenSetting each : report.overriddenSettings()) {
         if (each.isOfAllNodes()) {
           shared.computeIfAbsent(each, _ -> new ArrayList<>()).add(id);
         } else {
-          findings.add(overridden(each, List.of(id)));
+          findings.add(overriddenSettingFinding(each, List.of(id)));
         }
       }
     });
-    shared.forEach((setting, ids) -> findings.add(overridden(setting, ids)));
+    shared.forEach((setting, ids) -> findings.add(overriddenSettingFinding(setting, ids)));
     return findings;
   }
 
-  private static Finding cordoned(int node) {
+  private static Finding cordonedBrokerFinding(int node) {
     return Finding.of(
             ClusterCause.BROKER_CORDONED,
             "Node %s is cordoned, so it gets no new replicas.".formatted(node))
         .because("cordoned.log.dirs covers all its data directories, as after a drain.")
-        .at(OptionalInt.of(node))
+        .onNode(OptionalInt.of(node))
         .step(
             "If the broker is to leave the cluster, remove it.",
             ShellCommand.of("cluster remove-broker", node))
@@ -52,7 +52,7 @@ final class SettingFindings {
             ShellCommand.of("cluster config unset", "cordoned.log.dirs").option("--node", node));
   }
 
-  private static Finding overridden(OverriddenSetting setting, List<Integer> nodes) {
+  private static Finding overriddenSettingFinding(OverriddenSetting setting, List<Integer> nodes) {
     ShellCommand set =
         ShellCommand.of("cluster config set", setting.name() + "=" + setting.atStart());
     return Finding.of(

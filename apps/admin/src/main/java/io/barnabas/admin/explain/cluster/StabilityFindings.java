@@ -44,13 +44,13 @@ record StabilityFindings(List<Member> members, List<Event> events) {
 
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
-    members.forEach(member -> flapping(member.id()).ifPresent(findings::add));
-    elections().ifPresent(findings::add);
-    oneLeader().ifPresent(findings::add);
+    members.forEach(member -> flappingNodeFinding(member.id()).ifPresent(findings::add));
+    frequentElectionsFinding().ifPresent(findings::add);
+    allLeadersOnOneNodeFinding().ifPresent(findings::add);
     return findings;
   }
 
-  private Optional<Finding> flapping(int node) {
+  private Optional<Finding> flappingNodeFinding(int node) {
     List<Event> own = events.stream().filter(it -> it.node().equals(OptionalInt.of(node))).toList();
     List<Event> failures = Flapping.failures(own, it -> it.kind().name(), Event::cause);
     if (failures.size() < Flapping.FAILURES) {
@@ -59,8 +59,8 @@ record StabilityFindings(List<Member> members, List<Event> events) {
     boolean hasCrashed = failures.getFirst().kind() == EventKind.BROKER_REGISTERED;
     String what = "Node %s %s".formatted(node, hasCrashed ? "has crashed" : "was fenced");
     return Optional.of(
-        repeated(ClusterCause.NODE_FLAPPING, what, failures)
-            .at(OptionalInt.of(node))
+        repeatedEventsFinding(ClusterCause.NODE_FLAPPING, what, failures)
+            .onNode(OptionalInt.of(node))
             .step(
                 "See the node's log output, and whether its machine is overloaded, short of memory"
                     + " or has a slow disk.",
@@ -71,7 +71,7 @@ record StabilityFindings(List<Member> members, List<Event> events) {
    * Returns a finding if the quorum has recently had more elections than a rolling restart
    * explains, which takes up to one for each voter.
    */
-  private Optional<Finding> elections() {
+  private Optional<Finding> frequentElectionsFinding() {
     List<Event> elections =
         events.stream()
             .filter(it -> it.kind() == EventKind.CONTROLLER_CHANGED)
@@ -82,11 +82,11 @@ record StabilityFindings(List<Member> members, List<Event> events) {
       return Optional.empty();
     }
     return Optional.of(
-        repeated(ClusterCause.CONTROLLER_FLAPPING, "The voters lost their leader", elections)
+        repeatedEventsFinding(ClusterCause.CONTROLLER_FLAPPING, "The voters lost their leader", elections)
             .step("Check the load, the disks and the network of the voters' machines.", EVENTS));
   }
 
-  private static Finding repeated(ClusterCause cause, String what, List<Event> events) {
+  private static Finding repeatedEventsFinding(ClusterCause cause, String what, List<Event> events) {
     Map<String, List<Event>> byCause = new LinkedHashMap<>();
     events
         .reversed()
@@ -107,7 +107,7 @@ record StabilityFindings(List<Member> members, List<Event> events) {
                 .toList());
   }
 
-  private Optional<Finding> oneLeader() {
+  private Optional<Finding> allLeadersOnOneNodeFinding() {
     List<Member> hosts =
         members.stream().filter(it -> it.state() == Member.State.OK && it.replicas() > 0).toList();
     List<Member> leaders = members.stream().filter(it -> it.leads() > 0).toList();
@@ -120,7 +120,7 @@ record StabilityFindings(List<Member> members, List<Event> events) {
                 ClusterCause.LEADERS_ON_ONE_NODE,
                 "Node %s leads all %s."
                     .formatted(only.id(), Amounts.count(only.leads(), "partition")))
-            .at(OptionalInt.of(only.id()))
+            .onNode(OptionalInt.of(only.id()))
             .step(
                 "Give the leaderships back to the preferred replicas now.",
                 ShellCommand.of("cluster elect-leaders")));

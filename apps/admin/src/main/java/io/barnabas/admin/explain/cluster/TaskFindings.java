@@ -25,7 +25,7 @@ final class TaskFindings {
     Task task = each.task();
     Finding finding =
         Finding.of(ClusterCause.TASK_FAILS, each.what())
-            .at(OptionalInt.of(each.node()))
+            .onNode(OptionalInt.of(each.node()))
             .since(nowMs - task.failures().getFirst().ageMs())
             .because(each.why().orElseThrow())
             .details(
@@ -36,6 +36,6 @@ final class TaskFindings {
                     .toList());
     return task.isFailing()
         ? finding.details(List.of(task.consequence())).step(task.remedy())
-        : finding.as(Severity.NOTE);
+        : finding.withSeverity(Severity.NOTE);
   }
 }

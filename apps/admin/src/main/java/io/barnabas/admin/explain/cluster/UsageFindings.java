@@ -53,14 +53,14 @@ final class UsageFindings {
                     : "");
     if (!fillsSoon(disk)) {
       return Finding.of(ClusterCause.DISK_USAGE, what)
-          .details(Stream.concat(topics(disk).stream(), forecast(disk).stream()).toList());
+          .details(Stream.concat(describeTopicUsage(disk).stream(), forecast(disk).stream()).toList());
     }
     Finding finding =
         Finding.of(
                 ClusterCause.DISK_FILLING,
                 "The disk of %s on node %s is filling up.".formatted(disk.directory(), node))
             .because(forecast(disk).orElseThrow())
-            .details(topics(disk));
+            .details(describeTopicUsage(disk));
     return withTopic(finding, "fastest growing", disk.fastestGrowing());
   }
 
@@ -75,7 +75,7 @@ final class UsageFindings {
                             node,
                             Amounts.count(strays.folders(), "stray folder"),
                             Amounts.bytes(strays.bytes())))
-                .at(OptionalInt.of(node))
+                .onNode(OptionalInt.of(node))
                 .because(
                     "When the node started, the cluster did not have these replicas on it."
                         + " Their topics were deleted or they were moved while it was away, or"
@@ -102,7 +102,7 @@ final class UsageFindings {
    */
   static Finding withUsage(Finding finding, DiskReport disk) {
     long others = disk.totalBytes().orElse(0) - disk.usableBytes().orElse(0) - disk.bytes();
-    Finding detailed = finding.details(topics(disk));
+    Finding detailed = finding.details(describeTopicUsage(disk));
     return others > disk.bytes()
         ? detailed.because(
             "The replicas in this directory take only %s. Other files and reserved blocks take %s."
@@ -132,7 +132,7 @@ final class UsageFindings {
   }
 
   /** Returns a line for each of the largest topics on a disk, and for the fastest growing topic. */
-  private static List<String> topics(DiskReport disk) {
+  private static List<String> describeTopicUsage(DiskReport disk) {
     return Stream.concat(
             disk.largest().stream().limit(MAX_NAMED), disk.fastestGrowing().stream().limit(1))
         .distinct()
@@ -152,7 +152,7 @@ final class UsageFindings {
    * Returns a note on a node's traffic with its busiest topics and clients, or empty if there is no
    * traffic. @param clients the busiest first
    */
-  static Optional<Finding> load(int node, NodeReport report, List<ClientReport> clients) {
+  static Optional<Finding> nodeLoadFinding(int node, NodeReport report, List<ClientReport> clients) {
     if (report.rates().bytesInPerSecond() + report.rates().bytesOutPerSecond() < 1) {
       return Optional.empty();
     }

@@ -32,7 +32,7 @@ final class AbsenceFindings {
    */
   static Optional<Finding> noMembers(GroupEvidence evidence) {
     GroupView group = evidence.group();
-    if (!group.members().isEmpty() || hasOutsiders(evidence)) {
+    if (!group.members().isEmpty() || hasActiveNonMembers(evidence)) {
       return Optional.empty();
     }
     Optional<Absence> absence = Absence.of(evidence.events());
@@ -49,20 +49,20 @@ final class AbsenceFindings {
     } else if (unread == 0) {
       return Optional.empty();
     }
-    Finding finding = unused(group.group(), group.type(), unread);
+    Finding finding = unusedGroupFinding(group.group(), group.type(), unread);
     if (!finding.is(GroupProblem.NO_MEMBERS)) {
       return Optional.of(finding);
     }
     return Optional.of(
         absence
-            .filter(_ -> !isLastCommitByOutsider(evidence))
-            .map(it -> judged(finding.since(it.departure().timeMs()), it, evidence))
+            .filter(_ -> !isLastCommitByNonMember(evidence))
+            .map(it -> rateAbsence(finding.since(it.departure().timeMs()), it, evidence))
             .orElseGet(() -> withRemedy(finding, evidence)));
   }
 
-  private static Finding judged(Finding finding, Absence absence, GroupEvidence evidence) {
+  private static Finding rateAbsence(Finding finding, Absence absence, GroupEvidence evidence) {
     List<PartitionProgress> expiring =
-        evidence.unread().stream().filter(it -> it.is(Course.EXPIRING)).toList();
+        evidence.partitionsWithUnreadRecords().stream().filter(it -> it.hasCourse(Course.EXPIRING)).toList();
     if (!expiring.isEmpty()) {
       return finding
           .because(
@@ -82,7 +82,7 @@ final class AbsenceFindings {
       return withRemedy(finding.because(reason + "." + earlier), evidence);
     }
     return finding
-        .as(Severity.NOTE)
+        .withSeverity(Severity.NOTE)
         .because(
             "That is normal between the runs of a scheduled job, or for consumers that scale to"
                 + " zero."
@@ -91,7 +91,7 @@ final class AbsenceFindings {
 
   private static Finding withRemedy(Finding finding, GroupEvidence evidence) {
     Finding start = finding.step("Start its consumers.");
-    long usedMs = Math.max(evidence.changedMs(), lastCommitMs(evidence));
+    long usedMs = Math.max(evidence.membersChangedMs(), lastCommitMs(evidence));
     return usedMs == 0 || evidence.nowMs() - usedMs < RETIRED_MS
         ? start
         : start.step(
@@ -106,7 +106,7 @@ final class AbsenceFindings {
         .orElse(0);
   }
 
-  private static boolean isLastCommitByOutsider(GroupEvidence evidence) {
+  private static boolean isLastCommitByNonMember(GroupEvidence evidence) {
     return GroupEvent.isCommitByNonMember(
         lastCommitMs(evidence), evidence.events().reversed().stream().findFirst());
   }
@@ -115,16 +115,16 @@ final class AbsenceFindings {
    * Returns whether the group's offsets are being committed on schedule by non-members, such as
    * consumers that assign their own partitions.
    */
-  private static boolean hasOutsiders(GroupEvidence evidence) {
+  private static boolean hasActiveNonMembers(GroupEvidence evidence) {
     boolean isRecent = evidence.nowMs() - lastCommitMs(evidence) < GroupThresholds.RARE_COMMIT_MS;
-    return isLastCommitByOutsider(evidence)
-        && evidence.unread().stream()
+    return isLastCommitByNonMember(evidence)
+        && evidence.partitionsWithUnreadRecords().stream()
             .filter(it -> it.waitedMs() >= GroupThresholds.STUCK_MS)
-            .allMatch(it -> it.is(Course.EXPECTED) || (isRecent && !it.is(Course.OVERDUE)));
+            .allMatch(it -> it.hasCourse(Course.EXPECTED) || (isRecent && !it.hasCourse(Course.OVERDUE)));
   }
 
   /** The finding about a group that has records to read and no consumer, without its history. */
-  static Finding unused(String group, GroupType type, long unread) {
+  static Finding unusedGroupFinding(String group, GroupType type, long unread) {
     return Redrive.ownerOf(group)
         .filter(_ -> type == GroupType.SHARE)
         .map(redriven ->

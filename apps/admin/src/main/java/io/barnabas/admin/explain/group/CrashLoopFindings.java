@@ -31,7 +31,7 @@ final class CrashLoopFindings {
         restarts(evidence).stream()
             .flatMap(restarts ->
                 candidates(evidence, restarts).stream()
-                    .filter(it -> it.is(Course.RESTARTING) || hasStood(evidence, it, restarts)))
+                    .filter(it -> it.hasCourse(Course.RESTARTING) || isStalledSinceRestarts(evidence, it, restarts)))
             .toList();
     if (stuck.isEmpty()) {
       return Optional.empty();
@@ -40,7 +40,7 @@ final class CrashLoopFindings {
     TopicPartition id = worst.partition().id();
     String group = evidence.group().group();
     return Optional.of(
-        Finding.of(GroupProblem.PARTITION_STUCK, StuckFindings.what(stuck))
+        Finding.of(GroupProblem.PARTITION_STUCK, StuckFindings.describeStuck(stuck))
             .since(worst.sinceMs())
             .because(
                 ("Members come and go without passing that offset: at least %s have joined and are"
@@ -54,7 +54,7 @@ final class CrashLoopFindings {
             .step(
                 "Read the log of the consumer's last run, and look at the first uncommitted record."
                     + " If the consumer commits in batches, a later record may be the cause.",
-                StuckFindings.show(id, worst.position()))
+                StuckFindings.consumeRecordCommand(id, worst.position()))
             .step(
                 "If the group can do without that record, stop its consumers and skip it.",
                 ShellCommand.of("groups reset", group)
@@ -62,7 +62,7 @@ final class CrashLoopFindings {
                     .option("--to", worst.position() + 1)));
   }
 
-  private static boolean hasStood(GroupEvidence evidence, PartitionProgress it, Restarts restarts) {
+  private static boolean isStalledSinceRestarts(GroupEvidence evidence, PartitionProgress it, Restarts restarts) {
     // The last sample may have seen only a transaction marker, and the records came after it.
     boolean mayBeNew =
         evidence
@@ -78,10 +78,10 @@ final class CrashLoopFindings {
   /** The partitions with a committed offset and unread records that the group is meant to read. */
   private static List<PartitionProgress> candidates(GroupEvidence evidence, Restarts restarts) {
     return evidence.group().partitions().stream()
-        .filter(it -> it.committed().isPresent() && !evidence.isHeld(it))
+        .filter(it -> it.committed().isPresent() && !evidence.isHeldByTransaction(it))
         .map(it -> new PartitionProgress(evidence, it))
         .filter(it -> it.unread() > 0)
-        .filter(it -> it.is(Course.RESTARTING) || isRead(evidence, it.partition(), restarts))
+        .filter(it -> it.hasCourse(Course.RESTARTING) || isTopicStillConsumed(evidence, it.partition(), restarts))
         .toList();
   }
 
@@ -89,7 +89,7 @@ final class CrashLoopFindings {
    * Returns whether the group still consumes the partition's topic. If no subscription is known, it
    * is assumed to, unless it has committed to other topics since the restarts began.
    */
-  private static boolean isRead(
+  private static boolean isTopicStillConsumed(
       GroupEvidence evidence, GroupView.Partition partition, Restarts restarts) {
     String topic = partition.id().topic();
     return evidence
@@ -107,14 +107,14 @@ final class CrashLoopFindings {
    * Returns an entry of missing information if members keep joining and leaving, and nothing shows
    * yet whether they make progress.
    */
-  static Optional<Unknown> unclear(GroupEvidence evidence) {
+  static Optional<Unknown> unclearProgressGap(GroupEvidence evidence) {
     return restarts(evidence)
         .filter(it -> evidence.nowMs() - it.lastMs() < GroupThresholds.RARE_COMMIT_MS)
-        .flatMap(it -> doubt(evidence, it))
+        .flatMap(it -> describeUnclearProgress(evidence, it))
         .map(sentence -> new Unknown(Unknown.Reason.NO_HISTORY, sentence));
   }
 
-  private static Optional<String> doubt(GroupEvidence evidence, Restarts restarts) {
+  private static Optional<String> describeUnclearProgress(GroupEvidence evidence, Restarts restarts) {
     GroupView group = evidence.group();
     if (group.recordsWithoutCommit() > 0
         && group.partitions().stream().allMatch(it -> it.committed().isEmpty())) {

@@ -44,12 +44,12 @@ final class DeliveryFindings {
             evidence.clients(),
             it -> it.topic().filter(name -> subscribes(group, name)).isPresent(),
             evidence.nowMs()));
-    unavailable(group).ifPresent(findings::add);
+    unavailablePartitionsFinding(group).ifPresent(findings::add);
     group.transactions().stream()
         .filter(it -> it.openForMs().orElse(0) >= GroupWords.LONG_TRANSACTION_MS)
         .filter(it -> it.holdsUp().stream().anyMatch(held -> mayWaitAt(evidence, held)))
-        .forEach(it -> findings.add(held(it)));
-    pending(evidence).ifPresent(findings::add);
+        .forEach(it -> findings.add(heldByTransactionFinding(it)));
+    pendingOffsetsFinding(evidence).ifPresent(findings::add);
     return findings;
   }
 
@@ -58,7 +58,7 @@ final class DeliveryFindings {
   }
 
   private static boolean subscribes(GroupView group, String topic) {
-    return OffsetFindings.reads(group, topic) || missingTopics(group).contains(topic);
+    return OffsetFindings.groupReadsTopic(group, topic) || missingTopics(group).contains(topic);
   }
 
   /** The recent refusals of clients that may not join a group, or not commit for it. */
@@ -92,12 +92,12 @@ final class DeliveryFindings {
                 .filter(it -> it.denial().isPresent() && !it.api().equals("Produce"))
                 .filter(it -> nowMs - it.lastMs() < RECENT_MS && isOfGroup.test(it))
                 .limit(1)
-                .map(refusal -> denied(client, refusal)))
+                .map(refusal -> denialFinding(client, refusal)))
         .limit(3)
         .toList();
   }
 
-  private static Finding denied(ClientView client, Refusal refusal) {
+  private static Finding denialFinding(ClientView client, Refusal refusal) {
     Refusal.Resource resource = refusal.resource().orElseThrow();
     return Finding.of(
             GroupProblem.CONSUMER_NOT_AUTHORIZED,
@@ -114,7 +114,7 @@ final class DeliveryFindings {
         .step("See the deciding ACL.", ShellCommand.of("explain client", client.key().clientId()));
   }
 
-  private static Optional<Finding> unavailable(GroupView group) {
+  private static Optional<Finding> unavailablePartitionsFinding(GroupView group) {
     List<GroupView.Partition> offline =
         group.partitions().stream().filter(it -> it.end().isEmpty()).toList();
     return offline.stream()
@@ -124,7 +124,7 @@ final class DeliveryFindings {
                     GroupProblem.PARTITION_UNAVAILABLE,
                     "No leader responds for %s."
                         .formatted(
-                            Amounts.some(offline.stream().map(GroupView.Partition::id).toList())))
+                            Amounts.abbreviatedList(offline.stream().map(GroupView.Partition::id).toList())))
                 .step(
                     "See why.",
                     ShellCommand.of(
@@ -140,7 +140,7 @@ final class DeliveryFindings {
     return evidence
         .partition(held.id())
         .filter(it -> it.committed().orElse(0) <= stable)
-        .filter(it -> evidence.fetch(it).map(at -> at.last().offset()).orElse(0L) <= stable)
+        .filter(it -> evidence.lastFetchOfOwner(it).map(at -> at.last().offset()).orElse(0L) <= stable)
         .isPresent();
   }
 
@@ -148,14 +148,14 @@ final class DeliveryFindings {
    * Returns the severity of an open transaction by its age. A young one is only a note, since some
    * producers keep each transaction open for many seconds.
    */
-  private static Severity ofTransaction(long openForMs) {
+  private static Severity severityOfOpenTransaction(long openForMs) {
     return openForMs < GroupThresholds.TRANSACTION_MS ? Severity.NOTE : Severity.WARNING;
   }
 
-  private static Finding held(TransactionSummary transaction) {
+  private static Finding heldByTransactionFinding(TransactionSummary transaction) {
     Finding finding =
-        Finding.of(GroupProblem.HELD_BY_TRANSACTION, GroupWords.heldUp(transaction))
-            .as(ofTransaction(transaction.openForMs().orElse(0)))
+        Finding.of(GroupProblem.HELD_BY_TRANSACTION, GroupWords.describeBlockingTransaction(transaction))
+            .withSeverity(severityOfOpenTransaction(transaction.openForMs().orElse(0)))
             .since(transaction.sinceMs())
             .because(
                 "These consumers read no further than the first record of an open transaction.");
@@ -173,7 +173,7 @@ final class DeliveryFindings {
             () -> finding.step("See whether it hangs.", ShellCommand.of("transactions list")));
   }
 
-  private static Optional<Finding> pending(GroupEvidence evidence) {
+  private static Optional<Finding> pendingOffsetsFinding(GroupEvidence evidence) {
     List<GroupReport.Commit> pending =
         evidence.group().partitions().stream()
             .flatMap(each -> evidence.commit(each).stream())
@@ -191,11 +191,11 @@ final class DeliveryFindings {
                 GroupProblem.PENDING_OFFSETS,
                 "An open transaction has committed offsets for %s."
                     .formatted(
-                        Amounts.some(
+                        Amounts.abbreviatedList(
                             pending.stream()
                                 .map(it -> it.topic() + "-" + it.partition())
                                 .toList())))
-            .as(ofTransaction(evidence.nowMs() - sinceMs))
+            .withSeverity(severityOfOpenTransaction(evidence.nowMs() - sinceMs))
             .since(sinceMs)
             .because(
                 "A member that is assigned these partitions waits until the transaction ends"
@@ -215,10 +215,10 @@ final class DeliveryFindings {
           Finding.of(
                   GroupProblem.TOPIC_MISSING,
                   "The group subscribes to topics that do not exist: %s."
-                      .formatted(Amounts.some(List.copyOf(missingTopics(group)))))
+                      .formatted(Amounts.abbreviatedList(List.copyOf(missingTopics(group)))))
               // Kafka Streams subscribes to its own topics before it creates them.
-              .as(
-                  evidence.nowMs() - evidence.changedMs() < GroupThresholds.REBALANCE_MS
+              .withSeverity(
+                  evidence.nowMs() - evidence.membersChangedMs() < GroupThresholds.REBALANCE_MS
                       ? Severity.NOTE
                       : Severity.WARNING)
               .step("Check the names, or create the topics.", ShellCommand.of("topics list")));
@@ -227,7 +227,7 @@ final class DeliveryFindings {
       if (group.queue().isEmpty()) {
         idleMembers(group).ifPresent(findings::add);
       }
-      atEnd(evidence).ifPresent(findings::add);
+      membersAtEndFinding(evidence).ifPresent(findings::add);
     }
     return findings;
   }
@@ -242,7 +242,7 @@ final class DeliveryFindings {
     Finding finding =
         Finding.of(
             GroupProblem.IDLE_MEMBERS,
-            "No partition is assigned to %s.".formatted(Amounts.some(idle)));
+            "No partition is assigned to %s.".formatted(Amounts.abbreviatedList(idle)));
     return Optional.of(
         owned < group.members().size()
             ? finding
@@ -257,14 +257,14 @@ final class DeliveryFindings {
                     .formatted(group.assignor())));
   }
 
-  private static Optional<Finding> atEnd(GroupEvidence evidence) {
+  private static Optional<Finding> membersAtEndFinding(GroupEvidence evidence) {
     GroupView group = evidence.group();
     List<GroupView.Partition> uncommitted =
         group.partitions().stream()
             .filter(it -> it.committed().isEmpty() && it.start().orElse(0) < it.end().orElse(0))
             .filter(it ->
                 evidence
-                    .fetch(it)
+                    .lastFetchOfOwner(it)
                     .filter(at -> at.last().offset() >= it.end().orElse(0))
                     .isPresent())
             .toList();
@@ -276,7 +276,7 @@ final class DeliveryFindings {
                   GroupProblem.STARTED_AT_END,
                   "The group has no committed offset for %s, and its members are at the end."
                       .formatted(
-                          Amounts.some(uncommitted.stream().map(GroupView.Partition::id).toList())))
+                          Amounts.abbreviatedList(uncommitted.stream().map(GroupView.Partition::id).toList())))
               .because(
                   "Either they have not committed what they got, or they skipped it: with"
                       + " auto.offset.reset=latest, the default, a consumer without a committed"

@@ -29,7 +29,7 @@ final class GroupEvidence {
   private final Map<TopicPartition, GroupReport.Commit> commits = new HashMap<>();
   private final Map<TopicPartition, OwnerFetch> fetches = new HashMap<>();
   private final Set<TopicPartition> held = new HashSet<>();
-  private final long changedMs;
+  private final long membersChangedMs;
 
   /**
    * Joins the reports.
@@ -41,7 +41,7 @@ final class GroupEvidence {
     this.hasAllFetches = hasAllFetches;
     this.group = group;
     this.clients =
-        clients.stream().filter(it -> group.members().stream().anyMatch(m -> is(m, it))).toList();
+        clients.stream().filter(it -> group.members().stream().anyMatch(m -> isClientOfMember(m, it))).toList();
     this.nowMs = nowMs;
     group.members().forEach(member -> members.put(member.member(), member));
     group.partitions().forEach(each -> partitions.put(each.id(), each));
@@ -52,19 +52,19 @@ final class GroupEvidence {
       this.clients.forEach(this::addFetches);
     }
     group.transactions().forEach(each -> each.holdsUp().forEach(it -> held.add(it.id())));
-    changedMs = GroupEvent.membersChangedMs(events().reversed().stream());
+    membersChangedMs = GroupEvent.membersChangedMs(events().reversed().stream());
   }
 
   private void addFetches(ClientView client) {
     OwnerFetch.allOf(client)
         .forEach((id, fetch) -> {
-          if (partition(id).flatMap(this::owner).filter(it -> is(it, client)).isPresent()) {
+          if (partition(id).flatMap(this::owner).filter(it -> isClientOfMember(it, client)).isPresent()) {
             fetches.merge(id, fetch, OwnerFetch.NEWER);
           }
         });
   }
 
-  private static boolean is(GroupView.Member member, ClientView client) {
+  private static boolean isClientOfMember(GroupView.Member member, ClientView client) {
     return client.key().clientId().equals(clientId(member))
         && client.key().host().equals(member.host());
   }
@@ -95,8 +95,8 @@ final class GroupEvidence {
    * Returns the time at which the group's membership, and so its assignment, last changed; 0 if
    * unknown.
    */
-  long changedMs() {
-    return changedMs;
+  long membersChangedMs() {
+    return membersChangedMs;
   }
 
   /**
@@ -140,7 +140,7 @@ final class GroupEvidence {
    * Returns the partitions with unread records, the highest lag first. For a group with members
    * only assigned partitions count, and otherwise only those with a committed offset.
    */
-  List<PartitionProgress> unread() {
+  List<PartitionProgress> partitionsWithUnreadRecords() {
     return group.partitions().stream()
         .filter(it -> members.isEmpty() ? it.committed().isPresent() : it.member().isPresent())
         .map(each -> new PartitionProgress(this, each))
@@ -154,7 +154,7 @@ final class GroupEvidence {
    * fetch in that time.
    */
   boolean hasStoppedFetching(GroupView.Member member) {
-    List<ClientView> own = clients.stream().filter(it -> is(member, it)).toList();
+    List<ClientView> own = clients.stream().filter(it -> isClientOfMember(member, it)).toList();
     return hasAllFetches
         && !own.isEmpty()
         && own.stream()
@@ -163,7 +163,7 @@ final class GroupEvidence {
   }
 
   /** Whether an open transaction keeps records of the partition from read_committed consumers. */
-  boolean isHeld(GroupView.Partition partition) {
+  boolean isHeldByTransaction(GroupView.Partition partition) {
     return held.contains(partition.id());
   }
 
@@ -184,7 +184,7 @@ final class GroupEvidence {
   }
 
   /** The last fetch by the client of the partition's owner. */
-  Optional<OwnerFetch> fetch(GroupView.Partition partition) {
+  Optional<OwnerFetch> lastFetchOfOwner(GroupView.Partition partition) {
     return Optional.ofNullable(fetches.get(partition.id()));
   }
 }

@@ -53,9 +53,9 @@ public final class GroupExplainer {
       if (!isMissing && !(e.getCause() instanceof IllegalArgumentException)) {
         throw e;
       }
-      return withoutConsumers(reports, name, isMissing);
+      return explainGroupWithoutConsumers(reports, name, isMissing);
     } catch (TimeoutException | CoordinatorNotAvailableException e) {
-      return withoutCoordinator(reports, name).orElseThrow(() -> e);
+      return explainMissingCoordinator(reports, name).orElseThrow(() -> e);
     }
     long nowMs = group.report().map(GroupReport::timeMs).orElseGet(Times::nowMs);
     Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
@@ -72,13 +72,13 @@ public final class GroupExplainer {
             ? new ClientsView(List.of(), List.of(), false, false, List.of())
             : clients(
                 reports, ClientsQuery.all().ofClients(ids).includingPartitions(), explanation);
-    boolean hasAllFetches = !clients.isTruncated() && reports.unfenced(clients.missing()).isEmpty();
-    return judge(
+    boolean hasAllFetches = !clients.isTruncated() && reports.withoutFencedBrokers(clients.missing()).isEmpty();
+    return explainFromEvidence(
         new GroupEvidence(group, clients.clients(), hasAllFetches, nowMs),
         explanation.findings(denials));
   }
 
-  static Explanation judge(GroupEvidence evidence, Explanation.Builder explanation) {
+  static Explanation explainFromEvidence(GroupEvidence evidence, Explanation.Builder explanation) {
     GroupView group = evidence.group();
     List<Finding> findings = findings(evidence);
     explanation.findings(findings);
@@ -93,9 +93,9 @@ public final class GroupExplainer {
           "The group has neither members nor offsets, so nothing shows whether records wait for"
               + " it.");
     } else if (group.queue().isEmpty() && findings.stream().noneMatch(Finding::isProblem)) {
-      explanation.cannotTell(CrashLoopFindings.unclear(evidence).stream().toList());
+      explanation.cannotTell(CrashLoopFindings.unclearProgressGap(evidence).stream().toList());
       if (findings.stream().noneMatch(GroupExplainer::explainsLag)) {
-        explanation.cannotTell(StuckFindings.unclear(evidence));
+        explanation.cannotTell(StuckFindings.unclearProgressGaps(evidence));
       }
     }
     addHistory(explanation, group.group(), evidence.events(), evidence.nowMs());
@@ -107,7 +107,7 @@ public final class GroupExplainer {
    * Returns an explanation that the group has no coordinator. Returns empty if a coordinator
    * responds after all, or if silent or older nodes leave that open.
    */
-  private static Optional<Explanation> withoutCoordinator(Reports reports, String name) {
+  private static Optional<Explanation> explainMissingCoordinator(Reports reports, String name) {
     Responses<GroupReport> responses = reports.askAll(new GroupQuery(name));
     if (responses.first().isPresent()
         || responses.missing().stream().allMatch(MissingNode::isSilent)
@@ -141,10 +141,10 @@ public final class GroupExplainer {
       findings.addAll(QueueHeapFindings.of(queue.get()));
       findings.addAll(QueueFindings.of(evidence, queue.get()));
     } else {
-      RebalanceFindings.waiting(evidence).ifPresent(findings::add);
+      RebalanceFindings.waitingForMemberFinding(evidence).ifPresent(findings::add);
       if (findings.stream().noneMatch(GroupExplainer::explainsLag)) {
         StuckFindings.stuck(evidence)
-            .or(() -> LagFindings.growing(evidence))
+            .or(() -> LagFindings.growingLagFinding(evidence))
             .or(() -> StuckFindings.rareCommits(evidence))
             .ifPresent(findings::add);
       }
@@ -158,7 +158,7 @@ public final class GroupExplainer {
     return finding.isProblem() || finding.is(GroupProblem.NO_MEMBERS);
   }
 
-  private static Explanation withoutConsumers(Reports reports, String name, boolean isMissing) {
+  private static Explanation explainGroupWithoutConsumers(Reports reports, String name, boolean isMissing) {
     Responses<GroupReport> responses = reports.askAll(new GroupQuery(name));
     long nowMs = responses.first().map(GroupReport::timeMs).orElseGet(Times::nowMs);
     Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
@@ -215,11 +215,11 @@ public final class GroupExplainer {
   private static void addFacts(
       Explanation.Builder explanation, GroupView group, List<Finding> findings) {
     explanation.fact(GroupWords.summary(group) + ".").unknowns(Unknown.of(group.missing()));
-    group.queue().map(GroupWords::unfinished).ifPresent(explanation::fact);
+    group.queue().map(GroupWords::describeUnfinishedRecords).ifPresent(explanation::fact);
     if (group.queue().filter(queue -> !queue.isComplete()).isPresent()) {
       explanation.cannotTell(Unknown.Reason.NO_RESPONSE, GroupWords.INCOMPLETE_QUEUE);
     }
-    GroupWords.withoutCommit(group).ifPresent(explanation::fact);
+    GroupWords.describeRecordsWithoutCommit(group).ifPresent(explanation::fact);
     if (group.lagMs().orElse(0) > 0) {
       explanation.fact(GroupWords.oldestUnread(group.lagMs().getAsLong()));
     }
@@ -249,22 +249,22 @@ public final class GroupExplainer {
    * Returns findings about the few groups that rebalance most often, among those of a topic or of
    * the whole cluster.
    */
-  public static List<Finding> rebalancing(Reports reports, Optional<String> topic) {
+  public static List<Finding> rebalancingFindings(Reports reports, Optional<String> topic) {
     record Suspect(int node, GroupsReport.Summary summary) {}
     return reports.askAll(new GroupsQuery(Optional.empty(), topic, 2)).byNode().entrySet().stream()
         .flatMap(
             node -> node.getValue().groups().stream().map(it -> new Suspect(node.getKey(), it)))
         .sorted(Comparator.comparingInt(it -> -it.summary().recentRebalances()))
         .limit(4 * MAX_REBALANCING_GROUPS)
-        .flatMap(it -> rebalancing(reports, it.node(), it.summary().group()).stream())
+        .flatMap(it -> rebalancingFindings(reports, it.node(), it.summary().group()).stream())
         .limit(MAX_REBALANCING_GROUPS)
         .toList();
   }
 
-  private static Optional<Finding> rebalancing(Reports reports, int node, String name) {
+  private static Optional<Finding> rebalancingFindings(Reports reports, int node, String name) {
     return reports
         .ask(node, new GroupQuery(name))
         .first()
-        .flatMap(report -> RebalanceFindings.problem(name, report));
+        .flatMap(report -> RebalanceFindings.ongoingRebalanceProblem(name, report));
   }
 }

@@ -104,7 +104,7 @@ public final class GroupSurvey implements GroupJudge {
     findings.addAll(SurveyFindings.of(survey.examined));
     if (survey.responses.missing().stream()
         .anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
-      findings.addAll(GroupExplainer.rebalancing(reports, Optional.empty()));
+      findings.addAll(GroupExplainer.rebalancingFindings(reports, Optional.empty()));
     }
     survey.addOmissions();
     return new Result(findings, survey.allGaps());
@@ -143,7 +143,7 @@ public final class GroupSurvey implements GroupJudge {
     Responses<QueuesReport> queues = reports.askAll(new QueuesQuery(Optional.empty(), true));
     addMissing(queues);
     lacksQueues =
-        !reports.unfenced(queues.missing()).isEmpty()
+        !reports.withoutFencedBrokers(queues.missing()).isEmpty()
             || queues.byNode().values().stream().anyMatch(QueuesReport::truncated);
     for (QueuesReport report : queues.byNode().values()) {
       report.partitions().stream()
@@ -183,7 +183,7 @@ public final class GroupSurvey implements GroupJudge {
 
   private void examine(Admin admin) {
     // Kafka's admin client would wait for a silent broker.
-    if (reports.unfenced(responses.missing()).stream().anyMatch(MissingNode::isSilent)) {
+    if (reports.withoutFencedBrokers(responses.missing()).stream().anyMatch(MissingNode::isSilent)) {
       limit = "a broker does not respond";
       return;
     } else if (suspects.isEmpty()) {
@@ -213,7 +213,7 @@ public final class GroupSurvey implements GroupJudge {
   }
 
   private void addMissing(Responses<?> some) {
-    gaps.addAll(Unknown.of(reports.unfenced(some.missing())));
+    gaps.addAll(Unknown.of(reports.withoutFencedBrokers(some.missing())));
   }
 
   private List<Finding> coordinatorFindings() {
@@ -255,7 +255,7 @@ public final class GroupSurvey implements GroupJudge {
   }
 
   @Override
-  public GroupHealth of(String group, GroupType type, int coordinator, OptionalLong lag) {
+  public GroupHealth healthOf(String group, GroupType type, int coordinator, OptionalLong lag) {
     Explanation explanation = examined.get(group);
     if (explanation != null) {
       return new GroupHealth(explanation.verdict(), SurveyFindings.worst(explanation));
@@ -265,7 +265,7 @@ public final class GroupSurvey implements GroupJudge {
       return GroupHealth.UNKNOWN;
     } else if (unused.contains(group) && lag.orElse(0) > 0) {
       Optional<Finding> finding =
-          Optional.of(AbsenceFindings.unused(group, type, lag.getAsLong()))
+          Optional.of(AbsenceFindings.unusedGroupFinding(group, type, lag.getAsLong()))
               .filter(Finding::isProblem);
       return new GroupHealth(finding.isPresent() ? Verdict.NOT_WELL : Verdict.WELL, finding);
     }

@@ -32,9 +32,9 @@ final class LagFindings {
    * Returns a finding if the group's lag grows although it keeps consuming, with throttling, a hot
    * partition or slow consumers as the cause.
    */
-  static Optional<Finding> growing(GroupEvidence evidence) {
+  static Optional<Finding> growingLagFinding(GroupEvidence evidence) {
     List<PartitionProgress> unread =
-        evidence.unread().stream().filter(it -> it.partition().committed().isPresent()).toList();
+        evidence.partitionsWithUnreadRecords().stream().filter(it -> it.partition().committed().isPresent()).toList();
     List<GroupView.Partition> behind = unread.stream().map(PartitionProgress::partition).toList();
     return evidence
         .group()
@@ -42,10 +42,10 @@ final class LagFindings {
         .filter(trend -> trend.direction() == LagTrend.Direction.GROWING)
         // A job may be clearing its backlog while the longer trend still shows growth.
         .filter(_ -> !evidence.isCatchingUp())
-        .filter(_ -> unread.stream().anyMatch(PartitionProgress::trails))
+        .filter(_ -> unread.stream().anyMatch(PartitionProgress::areCommitsBehind))
         .map(trend ->
-            throttled(evidence, trend)
-                .or(() -> skewed(evidence, trend, hottest(evidence, behind)))
+            throttledConsumerFinding(evidence, trend)
+                .or(() -> hotPartitionFinding(evidence, trend, hottest(evidence, behind)))
                 .orElseGet(() -> tooSlow(evidence.group(), trend))
                 .since(growingSinceMs(evidence, trend))
                 .details(
@@ -78,7 +78,7 @@ final class LagFindings {
                 .orElse("no owner"));
   }
 
-  private static Optional<Finding> throttled(GroupEvidence evidence, LagTrend trend) {
+  private static Optional<Finding> throttledConsumerFinding(GroupEvidence evidence, LagTrend trend) {
     for (ClientView client : evidence.clients()) {
       for (Throttling each : client.throttling()) {
         if (!each.quota().startsWith("producer")
@@ -96,14 +96,14 @@ final class LagFindings {
 
   private static GroupView.Partition hottest(
       GroupEvidence evidence, List<GroupView.Partition> behind) {
-    return Collections.max(behind, Comparator.comparingDouble(it -> produced(evidence, it)));
+    return Collections.max(behind, Comparator.comparingDouble(it -> producedPerSecond(evidence, it)));
   }
 
-  private static double produced(GroupEvidence evidence, GroupView.Partition partition) {
+  private static double producedPerSecond(GroupEvidence evidence, GroupView.Partition partition) {
     return evidence.backlog(partition).map(Backlog::producedPerSecond).orElse(0.0);
   }
 
-  private static Optional<Finding> skewed(
+  private static Optional<Finding> hotPartitionFinding(
       GroupEvidence evidence, LagTrend trend, GroupView.Partition worst) {
     List<GroupView.Partition> ofTopic =
         evidence.group().partitions().stream()
@@ -115,9 +115,9 @@ final class LagFindings {
             it.committed().isEmpty() && it.end().orElse(0) > 0 && evidence.backlog(it).isEmpty())) {
       return Optional.empty();
     }
-    double ofBacklogs = ofTopic.stream().mapToDouble(it -> produced(evidence, it)).sum();
+    double ofBacklogs = ofTopic.stream().mapToDouble(it -> producedPerSecond(evidence, it)).sum();
     // Only partitions with lag have rates of their own, so the group's rate bounds the share.
-    double share = produced(evidence, worst) / Math.max(ofBacklogs, trend.producedPerSecond());
+    double share = producedPerSecond(evidence, worst) / Math.max(ofBacklogs, trend.producedPerSecond());
     if (share < Math.max(HOT_SHARE, Math.min(0.9, 2.0 / ofTopic.size())) || ofTopic.size() < 2) {
       return Optional.empty();
     }

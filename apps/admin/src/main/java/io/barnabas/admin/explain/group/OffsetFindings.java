@@ -41,7 +41,7 @@ final class OffsetFindings {
     String what = event.reason(group) + ".";
     return switch (event.cause()) {
       case OFFSETS_RESET, START_OFFSETS_RESET ->
-          Finding.of(GroupProblem.OFFSETS_RESET, what).because(effect(event));
+          Finding.of(GroupProblem.OFFSETS_RESET, what).because(describeResetEffect(event));
       case NON_MEMBER_COMMITTED ->
           Finding.of(GroupProblem.NON_MEMBER_COMMITTED, what)
               .because(
@@ -60,7 +60,7 @@ final class OffsetFindings {
     };
   }
 
-  private static String effect(GroupEvent reset) {
+  private static String describeResetEffect(GroupEvent reset) {
     List<Long> moves =
         reset.offsets().stream()
             .filter(it -> it.before().isPresent() && it.after().isPresent())
@@ -101,7 +101,7 @@ final class OffsetFindings {
           Finding.of(
                   GroupProblem.OFFSET_OUT_OF_RANGE,
                   "Records were deleted before the group read them: %s."
-                      .formatted(Amounts.some(overtaken)))
+                      .formatted(Amounts.abbreviatedList(overtaken)))
               .because(
                   "Retention or a trim moved the log start past the committed offset. "
                       + AUTO_RESET)
@@ -113,7 +113,7 @@ final class OffsetFindings {
           Finding.of(
                   GroupProblem.OFFSET_OUT_OF_RANGE,
                   "Committed offsets are past the end of the log: %s."
-                      .formatted(Amounts.some(ahead)))
+                      .formatted(Amounts.abbreviatedList(ahead)))
               .because("They were set too high, or the log has lost records since. " + AUTO_RESET)
               .step(
                   "Stop the members, and look at a reset to the end.",
@@ -123,12 +123,12 @@ final class OffsetFindings {
         .flatMap(client -> client.refusals().stream())
         .filter(it -> it.error().equals(Errors.OFFSET_OUT_OF_RANGE.name()))
         .filter(it -> it.partition().isPresent() && it.offset().isPresent())
-        .filter(it -> it.topic().filter(name -> reads(evidence.group(), name)).isPresent())
+        .filter(it -> it.topic().filter(name -> groupReadsTopic(evidence.group(), name)).isPresent())
         .findFirst()
         .map(OffsetFindings::refusedFetch);
   }
 
-  static boolean reads(GroupView group, String topic) {
+  static boolean groupReadsTopic(GroupView group, String topic) {
     return group.partitions().stream().anyMatch(each -> each.id().topic().equals(topic));
   }
 
@@ -140,7 +140,7 @@ final class OffsetFindings {
                     refusal.offset().orElseThrow(),
                     refusal.topic().orElseThrow(),
                     refusal.partition().orElseThrow()))
-        .as(Severity.NOTE)
+        .withSeverity(Severity.NOTE)
         .since(refusal.lastMs())
         .because("Retention may have deleted the record before the group read it. " + AUTO_RESET);
   }

@@ -19,7 +19,7 @@ final class PartitionProgress {
   }
 
   /** What the fetches of the partition's assigned member show about its progress. */
-  enum Reading {
+  enum FetchProgress {
     UNKNOWN,
     STOPPED,
     REPEATS,
@@ -42,7 +42,7 @@ final class PartitionProgress {
     this.evidence = evidence;
     this.partition = partition;
     nowMs = evidence.nowMs();
-    fetch = evidence.fetch(partition);
+    fetch = evidence.lastFetchOfOwner(partition);
     backlog =
         evidence.backlog(partition).filter(it -> it.offset() == partition.committed().orElse(-1));
   }
@@ -88,7 +88,7 @@ final class PartitionProgress {
       return sampledMs;
     }
     long writtenMs = partition.committed().isEmpty() ? 0 : nowMs - partition.lagMs().orElse(0);
-    long fromMs = Math.max(writtenMs, partition.lastCommitMs().orElse(evidence.changedMs()));
+    long fromMs = Math.max(writtenMs, partition.lastCommitMs().orElse(evidence.membersChangedMs()));
     return fromMs == 0 ? sampledMs : Math.min(sampledMs, fromMs);
   }
 
@@ -97,29 +97,29 @@ final class PartitionProgress {
    * members, because a new owner needs time for its first commit.
    */
   long waitedMs() {
-    return nowMs - Math.max(sinceMs(), evidence.changedMs());
+    return nowMs - Math.max(sinceMs(), evidence.membersChangedMs());
   }
 
-  boolean is(Course course) {
+  boolean hasCourse(Course course) {
     return backlog.filter(it -> it.is(course)).isPresent();
   }
 
-  Reading reading() {
+  FetchProgress fetchProgress() {
     if (fetch.isEmpty()) {
       return evidence.owner(partition).filter(evidence::hasStoppedFetching).isPresent()
-          ? Reading.STOPPED
-          : Reading.UNKNOWN;
+          ? FetchProgress.STOPPED
+          : FetchProgress.UNKNOWN;
     }
     OwnerFetch last = fetch.get();
-    boolean waitsAtEnd = last.last().wasAtEnd() && (evidence.isHeld(partition) || !isSampled());
+    boolean waitsAtEnd = last.last().wasAtEnd() && (evidence.isHeldByTransaction(partition) || !isSampled());
     if (last.hasStopped(nowMs)) {
-      return Reading.STOPPED;
-    } else if (waitsAtEnd || last.keepsUp(mark(), nowMs)) {
-      return Reading.KEEPS_UP;
+      return FetchProgress.STOPPED;
+    } else if (waitsAtEnd || last.keepsUp(newestRecordsOffset(), nowMs)) {
+      return FetchProgress.KEEPS_UP;
     } else if (last.last().offset() > position()) {
-      return Reading.BEHIND;
+      return FetchProgress.BEHIND;
     }
-    return last.isRecent(nowMs) ? Reading.REPEATS : Reading.STOPPED;
+    return last.isRecent(nowMs) ? FetchProgress.REPEATS : FetchProgress.STOPPED;
   }
 
   /**
@@ -130,7 +130,7 @@ final class PartitionProgress {
     return evidence.backlog(partition).isPresent();
   }
 
-  private long mark() {
+  private long newestRecordsOffset() {
     return evidence
         .backlog(partition)
         .flatMap(it -> it.earlierEnd().stream().boxed().findAny())
@@ -142,36 +142,36 @@ final class PartitionProgress {
    * newest records.
    */
   boolean isSeenToKeepUp() {
-    return reading() == Reading.KEEPS_UP && fetch.filter(OwnerFetch::provesPoll).isPresent();
+    return fetchProgress() == FetchProgress.KEEPS_UP && fetch.filter(OwnerFetch::provesPoll).isPresent();
   }
 
   /**
    * Returns whether the group's commits are persistently behind the produced records, rather than
    * just between two commits.
    */
-  boolean trails() {
+  boolean areCommitsBehind() {
     return evidence
         .backlog(partition)
-        .filter(it -> it.course().isPresent() ? it.trails() : reading() != Reading.KEEPS_UP)
+        .filter(it -> it.course().isPresent() ? it.trails() : fetchProgress() != FetchProgress.KEEPS_UP)
         .filter(_ -> !isSeenToKeepUp())
         // The consumer waits at an open transaction. Its commits may stop before markers or aborted
         // records.
-        .filter(_ -> reading() != Reading.KEEPS_UP || !evidence.isHeld(partition))
+        .filter(_ -> fetchProgress() != FetchProgress.KEEPS_UP || !evidence.isHeldByTransaction(partition))
         .isPresent();
   }
 
   State state() {
-    Reading reading = reading();
+    FetchProgress reading = fetchProgress();
     if (waitedMs() < GroupThresholds.STUCK_MS) {
       return isLeftBehind(reading) && !mayWaitItsTurn() ? State.STUCK : State.FINE;
     }
     boolean isAlive = backlog.filter(Backlog::isAlive).isPresent();
-    State byCommits = is(Course.OVERDUE) ? State.STUCK : isAlive ? State.FINE : State.UNCLEAR;
+    State byCommits = hasCourse(Course.OVERDUE) ? State.STUCK : isAlive ? State.FINE : State.UNCLEAR;
     return switch (reading) {
-      case STOPPED -> mayWaitItsTurn() ? State.UNCLEAR : whileNotFetching();
+      case STOPPED -> mayWaitItsTurn() ? State.UNCLEAR : stateWhileNotFetching();
       case REPEATS -> isSampled() ? State.STUCK : State.UNCLEAR;
-      case KEEPS_UP -> isSeenToKeepUp() || commitsElsewhere() ? whilePolling() : byCommits;
-      case BEHIND, UNKNOWN -> ownerCommits() ? byCommits : State.UNCLEAR;
+      case KEEPS_UP -> isSeenToKeepUp() || commitsElsewhere() ? stateWhilePolling() : byCommits;
+      case BEHIND, UNKNOWN -> hasOwnerCommitted() ? byCommits : State.UNCLEAR;
     };
   }
 
@@ -187,11 +187,11 @@ final class PartitionProgress {
    * Returns the partition's state for an owner that has stopped fetching it. It is stuck unless
    * commits still come on schedule, since a consumer may need minutes for what it has fetched.
    */
-  private State whileNotFetching() {
-    if (!is(Course.EXPECTED) || isLeftBehind(Reading.STOPPED)) {
+  private State stateWhileNotFetching() {
+    if (!hasCourse(Course.EXPECTED) || isLeftBehind(FetchProgress.STOPPED)) {
       return State.STUCK;
     }
-    return trails() ? State.FINE : State.UNCLEAR;
+    return areCommitsBehind() ? State.FINE : State.UNCLEAR;
   }
 
   /**
@@ -199,7 +199,7 @@ final class PartitionProgress {
    * librdkafka commits nothing for a partition in which it has started at the end.
    */
   private boolean commitsElsewhere() {
-    return !ownerCommits() && nowMs - ownersLastCommitMs() < GroupThresholds.STUCK_MS;
+    return !hasOwnerCommitted() && nowMs - ownersLastCommitMs() < GroupThresholds.STUCK_MS;
   }
 
   private long ownersLastCommitMs() {
@@ -211,20 +211,20 @@ final class PartitionProgress {
    * very long wait, because an application that commits by record count commits less often when
    * fewer records arrive.
    */
-  private State whilePolling() {
-    return is(Course.OVERDUE) && waitedMs() >= GroupThresholds.RARE_COMMIT_MS
+  private State stateWhilePolling() {
+    return hasCourse(Course.OVERDUE) && waitedMs() >= GroupThresholds.RARE_COMMIT_MS
         ? State.STUCK
         : State.FINE;
   }
 
-  private boolean ownerCommits() {
-    return partition.lastCommitMs().orElse(-1) >= evidence.changedMs();
+  private boolean hasOwnerCommitted() {
+    return partition.lastCommitMs().orElse(-1) >= evidence.membersChangedMs();
   }
 
   /** Returns whether the owner keeps committing but has stopped advancing in this partition. */
-  private boolean isLeftBehind(Reading reading) {
-    long fromMs = Math.max(sampledSinceMs(), evidence.changedMs());
-    return (reading == Reading.STOPPED || reading == Reading.REPEATS)
+  private boolean isLeftBehind(FetchProgress reading) {
+    long fromMs = Math.max(sampledSinceMs(), evidence.membersChangedMs());
+    return (reading == FetchProgress.STOPPED || reading == FetchProgress.REPEATS)
         && partition.committed().isPresent()
         && ownersLastCommitMs() - fromMs >= GroupThresholds.LEFT_BEHIND_MS;
   }

@@ -42,24 +42,24 @@ final class QueueFindings {
 
   private List<Finding> all() {
     return Stream.of(
-            where(it -> it.problem().isPresent() && it.pendingDeadLetters() > 0)
+            partitionsMatching(it -> it.problem().isPresent() && it.pendingDeadLetters() > 0)
                 .map(this::failingDeadLetters),
-            where(it -> it.problem().isPresent() && it.pendingDeadLetters() == 0)
+            partitionsMatching(it -> it.problem().isPresent() && it.pendingDeadLetters() == 0)
                 .map(QueueFindings::failingState),
-            where(QueuePartition::isBlocked).map(this::full),
-            where(it -> it.isHeldByTimestamp(evidence.nowMs()))
+            partitionsMatching(QueuePartition::isBlocked).map(this::windowFullFinding),
+            partitionsMatching(it -> it.isHeldByTimestamp(evidence.nowMs()))
                 .map(this::heldByTimestamp)
-                .or(() -> where(this::isDelayed).map(this::delayed)),
-            where(this::isUntouched).map(this::untouched),
-            where(it -> it.discarded() > 0).map(this::discarded),
-            where(this::hasSlowRecord).map(all -> slowRecord(all.getFirst())),
-            where(it -> it.deadLetters() > 0).map(this::deadLetters))
+                .or(() -> partitionsMatching(this::isDelayed).map(this::delayed)),
+            partitionsMatching(this::hasUnfetchedRecords).map(this::unfetchedRecordsFinding),
+            partitionsMatching(it -> it.discarded() > 0).map(this::discarded),
+            partitionsMatching(this::hasSlowRecord).map(all -> slowRecord(all.getFirst())),
+            partitionsMatching(it -> it.deadLetters() > 0).map(this::deadLetters))
         .flatMap(Optional::stream)
         .toList();
   }
 
   /** Returns the loaded share partitions that match the predicate, or empty if none does. */
-  private Optional<List<QueuePartition>> where(Predicate<QueuePartition> matches) {
+  private Optional<List<QueuePartition>> partitionsMatching(Predicate<QueuePartition> matches) {
     List<QueuePartition> found =
         queue.partitions().stream().flatMap(it -> it.loaded().stream()).filter(matches).toList();
     return found.isEmpty() ? Optional.empty() : Optional.of(found);
@@ -88,7 +88,7 @@ final class QueueFindings {
             ShellCommand.of("explain topic", Topic.SHARE_GROUP_STATE_TOPIC_NAME));
   }
 
-  private Finding full(List<QueuePartition> partitions) {
+  private Finding windowFullFinding(List<QueuePartition> partitions) {
     QueuePartition first = partitions.getFirst();
     Finding finding =
         Finding.of(
@@ -104,13 +104,13 @@ final class QueueFindings {
                         Amounts.count(first.backingOff()),
                         Amounts.count(first.pendingDeadLetters(), "pending dead letter")));
     // Workers that finish their records in time fill the window in any burst.
-    boolean stands = partitions.stream().anyMatch(it -> hasStood(it, SLOW_MS));
-    Finding rated = finding.as(stands ? Severity.WARNING : Severity.NOTE);
+    boolean stands = partitions.stream().anyMatch(it -> hasNoProgressFor(it, SLOW_MS));
+    Finding rated = finding.withSeverity(stands ? Severity.WARNING : Severity.NOTE);
     return first.inFlight() < first.maxInFlight()
         ? finding.step(
             "Find out why the records from offset %s on are not finished."
                 .formatted(first.startOffset()),
-            showOldest(first))
+            consumeOldestCommand(first))
         : rated.step(
             "Acknowledge sooner, add partitions, or raise share.partition.max.record.locks.",
             ShellCommand.of("groups config get", group, "share.partition.max.record.locks"));
@@ -120,11 +120,11 @@ final class QueueFindings {
    * Returns whether the coordinator's samples show no finished record in the share partition for at
    * least this duration.
    */
-  private boolean hasStood(QueuePartition partition, long durationMs) {
+  private boolean hasNoProgressFor(QueuePartition partition, long durationMs) {
     return evidence
         .partition(id(partition))
         .flatMap(evidence::backlog)
-        .filter(it -> evidence.nowMs() - Math.max(it.sinceMs(), evidence.changedMs()) >= durationMs)
+        .filter(it -> evidence.nowMs() - Math.max(it.sinceMs(), evidence.membersChangedMs()) >= durationMs)
         .isPresent();
   }
 
@@ -135,9 +135,9 @@ final class QueueFindings {
             GroupProblem.HELD_BY_TIMESTAMP,
             "%s of %s wait%s behind offset %s, which is not due for another %s.%s"
                 .formatted(
-                    Amounts.count(behind(first), "record"),
+                    Amounts.count(recordsBehindDelay(first), "record"),
                     id(first),
-                    behind(first) == 1 ? "s" : "",
+                    recordsBehindDelay(first) == 1 ? "s" : "",
                     delay.offset(),
                     Amounts.duration(delay.dueMs() - evidence.nowMs()),
                     partitions.size() == 1
@@ -147,8 +147,8 @@ final class QueueFindings {
         .because(
             ("Its batch has a timestamp in the future, %s. share.delivery.delay.ms counts from"
                     + " there, and later records do not overtake it.")
-                .formatted(Amounts.second(delay.timestampMs())))
-        .step("Look at the record, and correct its producer's clock.", show(first, delay.offset()))
+                .formatted(Amounts.timestampToSecond(delay.timestampMs())))
+        .step("Look at the record, and correct its producer's clock.", consumeRecordCommand(first, delay.offset()))
         .step(
             "To deliver the records now, turn the delay off for a moment.",
             ShellCommand.of("groups config set", group, "share.delivery.delay.ms=0"))
@@ -158,7 +158,7 @@ final class QueueFindings {
                 "topics config set", first.topic(), "message.timestamp.type=LogAppendTime"));
   }
 
-  private static long behind(QueuePartition delayed) {
+  private static long recordsBehindDelay(QueuePartition delayed) {
     return delayed.waiting() - delayed.backingOff() - delayed.delay().orElseThrow().records();
   }
 
@@ -179,17 +179,17 @@ final class QueueFindings {
    * Returns whether a share partition has had deliverable records for a long time, while all
    * members have stopped fetching.
    */
-  private boolean isUntouched(QueuePartition partition) {
+  private boolean hasUnfetchedRecords(QueuePartition partition) {
     List<GroupView.Member> members = evidence.group().members();
     return partition.waiting() > partition.backingOff()
         && partition.inFlight() == 0
         && !isDelayed(partition)
-        && hasStood(partition, GroupThresholds.STUCK_MS)
+        && hasNoProgressFor(partition, GroupThresholds.STUCK_MS)
         && !members.isEmpty()
         && members.stream().allMatch(evidence::hasStoppedFetching);
   }
 
-  private Finding untouched(List<QueuePartition> partitions) {
+  private Finding unfetchedRecordsFinding(List<QueuePartition> partitions) {
     return Finding.of(
             GroupProblem.PARTITION_STUCK,
             "Records of %s are ready, but no member takes them.".formatted(names(partitions)))
@@ -207,7 +207,7 @@ final class QueueFindings {
                 "Without a dead letter topic, a record is discarded when it is rejected, reaches"
                     + " the delivery limit or expires.");
     if (queue.deadLetterTopic().isPresent()) {
-      return finding.as(Severity.NOTE);
+      return finding.withSeverity(Severity.NOTE);
     }
     String topic = "dlq." + partitions.getFirst().topic();
     return finding
@@ -252,7 +252,7 @@ final class QueueFindings {
                 .formatted(partition.startOffset(), id(partition)))
         .because(
             "It is held by %s, in delivery %s.".formatted(name, partition.oldestDeliveryCount()))
-        .step("Look at the record.", showOldest(partition))
+        .step("Look at the record.", consumeOldestCommand(partition))
         .step(
             "If its work outlasts the lock, renew the lock or raise"
                 + " share.record.lock.duration.ms.");
@@ -266,12 +266,12 @@ final class QueueFindings {
         .step("See which can be sent back.", ShellCommand.of("groups redrive", group));
   }
 
-  private static ShellCommand showOldest(QueuePartition partition) {
-    return show(partition, partition.startOffset());
+  private static ShellCommand consumeOldestCommand(QueuePartition partition) {
+    return consumeRecordCommand(partition, partition.startOffset());
   }
 
-  private static ShellCommand show(QueuePartition partition, long offset) {
-    return StuckFindings.show(id(partition), offset);
+  private static ShellCommand consumeRecordCommand(QueuePartition partition, long offset) {
+    return StuckFindings.consumeRecordCommand(id(partition), offset);
   }
 
   private static String problem(List<QueuePartition> partitions) {
@@ -279,7 +279,7 @@ final class QueueFindings {
   }
 
   private static String names(List<QueuePartition> partitions) {
-    return Amounts.some(partitions.stream().map(QueueFindings::id).toList());
+    return Amounts.abbreviatedList(partitions.stream().map(QueueFindings::id).toList());
   }
 
   private static TopicPartition id(QueuePartition partition) {

@@ -20,7 +20,7 @@ final class QueueHeapFindings {
   private QueueHeapFindings() {}
 
   static List<Finding> of(QueueView queue) {
-    return Stream.of(limitedBy(false, queue), limitedBy(true, queue))
+    return Stream.of(heapLimitFinding(false, queue), heapLimitFinding(true, queue))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -43,7 +43,7 @@ final class QueueHeapFindings {
         .toList();
   }
 
-  private static Optional<Finding> limitedBy(boolean coordinator, QueueView queue) {
+  private static Optional<Finding> heapLimitFinding(boolean coordinator, QueueView queue) {
     List<QueuePartition> limited =
         queue.partitions().stream()
             .flatMap(it -> it.loaded().stream())
@@ -60,7 +60,7 @@ final class QueueHeapFindings {
                 "The heap of the %s holds back records of %s."
                     .formatted(
                         coordinator ? "share coordinator" : "partition's leader",
-                        Amounts.some(limited.stream().map(QueueHeapFindings::id).toList())))
+                        Amounts.abbreviatedList(limited.stream().map(QueueHeapFindings::id).toList())))
             .because(
                 "%s may have only %s. %s"
                     .formatted(

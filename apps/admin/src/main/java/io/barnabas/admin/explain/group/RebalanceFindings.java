@@ -43,22 +43,22 @@ final class RebalanceFindings {
     List<GroupEvent> rejoins = recent.stream().filter(RebalanceFindings::isRejoin).toList();
     long rebalances = recent.stream().filter(GroupEvent::startsRebalance).count();
     if (failures.size() >= GroupThresholds.MIN_FAILURES && joinsBetween(recent, failures)) {
-      return Optional.of(repeated(group, rebalances, failures, nowMs));
+      return Optional.of(keepsRebalancingFinding(group, rebalances, failures, nowMs));
     } else if (rejoins.size() >= MIN_REJOINS && rejoins.size() > 3 * rebalances / 4) {
-      return Optional.of(repeated(group, rebalances, rejoins, nowMs));
+      return Optional.of(keepsRebalancingFinding(group, rebalances, rejoins, nowMs));
     }
-    return timeouts.reversed().stream().findFirst().map(last -> removed(group, last));
+    return timeouts.reversed().stream().findFirst().map(last -> memberRemovedFinding(group, last));
   }
 
   /** Returns the finding that the group keeps rebalancing, or empty if it does not do so now. */
-  static Optional<Finding> problem(String group, GroupReport report) {
+  static Optional<Finding> ongoingRebalanceProblem(String group, GroupReport report) {
     return history(group, report.events(), report.timeMs()).filter(Finding::isProblem);
   }
 
   /** Returns the leave events of the clients that have left the group more than once. */
   private static List<GroupEvent> repeatedLeaves(List<GroupEvent> events) {
     return IntStream.range(0, events.size())
-        .filter(i -> events.get(i).cause() == GroupCause.MEMBER_LEFT && !endsRun(events, i))
+        .filter(i -> events.get(i).cause() == GroupCause.MEMBER_LEFT && !isEndOfJobRun(events, i))
         .mapToObj(events::get)
         .collect(
             Collectors.groupingBy(
@@ -74,7 +74,7 @@ final class RebalanceFindings {
    * Returns whether the leave event at this index is the normal end of a scheduled job: the members
    * leave one after the other until the group is empty.
    */
-  private static boolean endsRun(List<GroupEvent> events, int leave) {
+  private static boolean isEndOfJobRun(List<GroupEvent> events, int leave) {
     return !events.get(leave).isSlowPoll()
         && events.subList(leave + 1, events.size()).stream()
             .takeWhile(it -> it.cause() != GroupCause.MEMBER_JOINED)
@@ -110,7 +110,7 @@ final class RebalanceFindings {
         .orElse("");
   }
 
-  private static Finding repeated(
+  private static Finding keepsRebalancingFinding(
       String group, long rebalances, List<GroupEvent> triggers, long nowMs) {
     List<List<GroupEvent>> byCause =
         triggers.reversed().stream()
@@ -131,9 +131,9 @@ final class RebalanceFindings {
             "The group %s has rebalanced %s in the last %s minutes."
                 .formatted(
                     group, Amounts.count(rebalances, "time"), GroupThresholds.FAILURES_MS / 60_000))
-        .as(goesOn ? Severity.WARNING : Severity.NOTE)
+        .withSeverity(goesOn ? Severity.WARNING : Severity.NOTE)
         .since(firstMs)
-        .because(habit(main))
+        .because(describeRepeatedCause(main))
         .details(
             byCause.stream()
                 .limit(MAX_DETAILS)
@@ -141,7 +141,7 @@ final class RebalanceFindings {
                     "%s, last at %s: %s"
                         .formatted(
                             Amounts.count(same.size(), "time"),
-                            Amounts.second(same.getFirst().timeMs()),
+                            Amounts.timestampToSecond(same.getFirst().timeMs()),
                             same.getFirst().reason(group)))
                 .toList())
         .step(remedy(main))
@@ -150,7 +150,7 @@ final class RebalanceFindings {
             ShellCommand.of("events").option("--group", group).flag("--follow"));
   }
 
-  private static String habit(GroupEvent event) {
+  private static String describeRepeatedCause(GroupEvent event) {
     String client = "The " + client(event);
     return switch (event.cause()) {
       case MEMBER_LEFT ->
@@ -184,7 +184,7 @@ final class RebalanceFindings {
     };
   }
 
-  private static Finding removed(String group, GroupEvent last) {
+  private static Finding memberRemovedFinding(String group, GroupEvent last) {
     return Finding.of(
             GroupProblem.MEMBER_REMOVED,
             "The coordinator removed a member. The next owner of its partitions reads the records"
@@ -198,7 +198,7 @@ final class RebalanceFindings {
    * Returns a finding about the members that a running rebalance waits for, or empty if there are
    * none.
    */
-  static Optional<Finding> waiting(GroupEvidence evidence) {
+  static Optional<Finding> waitingForMemberFinding(GroupEvidence evidence) {
     GroupView group = evidence.group();
     List<GroupView.Member> late =
         group.members().stream().filter(it -> it.awaited().isPresent()).toList();
@@ -216,8 +216,8 @@ final class RebalanceFindings {
     return Optional.of(
         Finding.of(
                 GroupProblem.WAITING_FOR_MEMBER,
-                GroupWords.waitsFor(first, first.awaited().orElseThrow()))
-            .as(
+                GroupWords.describeAwaitedMember(first, first.awaited().orElseThrow()))
+            .withSeverity(
                 evidence.nowMs() - sinceMs < GroupThresholds.REBALANCE_MS
                     ? Severity.NOTE
                     : Severity.WARNING)

@@ -35,7 +35,7 @@ final class StuckFindings {
    */
   static Optional<Finding> stuck(GroupEvidence evidence) {
     List<PartitionProgress> stuck =
-        ofIdleOwners(
+        partitionsOfIdleOwners(
             evidence,
             it ->
                 it.partition().member().isPresent() && it.state() == PartitionProgress.State.STUCK);
@@ -45,13 +45,13 @@ final class StuckFindings {
     PartitionProgress worst = stuck.getFirst();
     GroupView.Partition partition = worst.partition();
     GroupView.Member owner = evidence.owner(partition).orElseThrow();
-    Optional<OwnerFetch> fetch = evidence.fetch(partition);
+    Optional<OwnerFetch> fetch = evidence.lastFetchOfOwner(partition);
     long stoppedAt =
         partition.committed().orElse(fetch.map(it -> it.last().offset()).orElse(worst.position()));
     return Optional.of(
-        Finding.of(GroupProblem.PARTITION_STUCK, what(stuck))
+        Finding.of(GroupProblem.PARTITION_STUCK, describeStuck(stuck))
             .since(worst.sinceMs())
-            .because("Its owner, %s, %s".formatted(GroupWords.name(owner), behavior(worst, fetch)))
+            .because("Its owner, %s, %s".formatted(GroupWords.name(owner), describeOwnerBehavior(worst, fetch)))
             .details(
                 List.of(
                     "Last heartbeat: %s. Last fetch: %s. Last commit: %s."
@@ -63,24 +63,24 @@ final class StuckFindings {
                                 : ago(evidence, partition.lastCommitMs()))))
             .step(
                 "Read that consumer's log, and look at the record at which it stopped.",
-                show(partition.id(), stoppedAt)));
+                consumeRecordCommand(partition.id(), stoppedAt)));
   }
 
   /** The command that prints one record. */
-  static ShellCommand show(TopicPartition id, long offset) {
+  static ShellCommand consumeRecordCommand(TopicPartition id, long offset) {
     return ShellCommand.of("consume", id.topic())
         .option("--partition", id.partition())
         .option("--from", offset)
         .option("--max", 1);
   }
 
-  static String what(List<PartitionProgress> stuck) {
+  static String describeStuck(List<PartitionProgress> stuck) {
     List<PartitionProgress> others = stuck.subList(1, stuck.size());
-    return what(stuck.getFirst())
+    return describeStuck(stuck.getFirst())
         + (others.isEmpty() ? "" : " Also stuck: %s.".formatted(names(others)));
   }
 
-  private static String what(PartitionProgress stuck) {
+  private static String describeStuck(PartitionProgress stuck) {
     String records = Amounts.count(stuck.unread(), "record");
     return stuck.partition().committed().isPresent()
         ? "%s is stuck at offset %s, with %s to read."
@@ -89,8 +89,8 @@ final class StuckFindings {
             .formatted(stuck.partition().id(), records);
   }
 
-  private static String behavior(PartitionProgress stuck, Optional<OwnerFetch> fetch) {
-    return switch (stuck.reading()) {
+  private static String describeOwnerBehavior(PartitionProgress stuck, Optional<OwnerFetch> fetch) {
+    return switch (stuck.fetchProgress()) {
       case UNKNOWN -> "commits no progress there, and no leader reports a fetch of it.";
       case STOPPED ->
           "has stopped fetching it. It has paused the partition, its processing is blocked, or it"
@@ -107,22 +107,22 @@ final class StuckFindings {
    * Returns an entry of missing information if it is too early to tell whether partitions are stuck
    * or the group is too slow.
    */
-  static List<Unknown> unclear(GroupEvidence evidence) {
+  static List<Unknown> unclearProgressGaps(GroupEvidence evidence) {
     List<PartitionProgress> unclear =
-        ofIdleOwners(evidence, it -> it.state() == PartitionProgress.State.UNCLEAR);
+        partitionsOfIdleOwners(evidence, it -> it.state() == PartitionProgress.State.UNCLEAR);
     if (!unclear.isEmpty()) {
       PartitionProgress worst = unclear.getFirst();
       String sentence =
           "Records of %s have waited %s for a commit. %s"
-              .formatted(names(unclear), Amounts.duration(worst.waitedMs()), doubt(worst));
+              .formatted(names(unclear), Amounts.duration(worst.waitedMs()), describeUnclearProgress(worst));
       return List.of(new Unknown(Unknown.Reason.NO_HISTORY, sentence));
     }
     boolean hasOldRecords =
-        evidence.unread().stream()
+        evidence.partitionsWithUnreadRecords().stream()
             .filter(it -> possibleAgeMs(evidence, it.partition()) >= GroupThresholds.STUCK_MS)
             .anyMatch(it -> !it.isSeenToKeepUp());
     if (hasOldRecords
-        && evidence.nowMs() - evidence.changedMs() >= GroupThresholds.STUCK_MS
+        && evidence.nowMs() - evidence.membersChangedMs() >= GroupThresholds.STUCK_MS
         && !evidence.hasTrend()) {
       return List.of(
           new Unknown(
@@ -142,8 +142,8 @@ final class StuckFindings {
     return partition.lagMs().orElse(nowMs - partition.lastCommitMs().orElse(nowMs));
   }
 
-  private static String doubt(PartitionProgress unclear) {
-    return switch (unclear.reading()) {
+  private static String describeUnclearProgress(PartitionProgress unclear) {
+    return switch (unclear.fetchProgress()) {
       case KEEPS_UP ->
           "The consumer fetches them, but its library may do so for an application that hangs. The"
               + " next commit will tell, or else the end of its max.poll.interval.ms.";
@@ -164,11 +164,11 @@ final class StuckFindings {
    */
   static Optional<Finding> rareCommits(GroupEvidence evidence) {
     List<PartitionProgress> fetched =
-        evidence.unread().stream()
+        evidence.partitionsWithUnreadRecords().stream()
             .filter(it -> it.partition().committed().isPresent() && it.waitedMs() >= BEHIND_MS)
-            .filter(it -> it.reading() == PartitionProgress.Reading.KEEPS_UP)
+            .filter(it -> it.fetchProgress() == PartitionProgress.FetchProgress.KEEPS_UP)
             .filter(it ->
-                it.state() == PartitionProgress.State.FINE && !evidence.isHeld(it.partition()))
+                it.state() == PartitionProgress.State.FINE && !evidence.isHeldByTransaction(it.partition()))
             .toList();
     return fetched.stream()
         .findFirst()
@@ -187,22 +187,22 @@ final class StuckFindings {
    * backlog in any partition. A slow consumer processes one partition's fetch at a time, so its
    * other partitions only appear stuck.
    */
-  private static List<PartitionProgress> ofIdleOwners(
+  private static List<PartitionProgress> partitionsOfIdleOwners(
       GroupEvidence evidence, Predicate<PartitionProgress> matches) {
     Set<String> busy =
         evidence.group().partitions().stream()
             .filter(each -> each.lagMs().orElse(0) >= BEHIND_MS)
             .filter(each ->
-                evidence.backlog(each).filter(it -> isMoving(evidence, each, it)).isPresent())
+                evidence.backlog(each).filter(it -> isClearingBacklog(evidence, each, it)).isPresent())
             .flatMap(each -> each.member().stream())
             .collect(Collectors.toSet());
-    return evidence.unread().stream()
+    return evidence.partitionsWithUnreadRecords().stream()
         .filter(each -> each.partition().member().filter(busy::contains).isEmpty())
         .filter(matches)
         .toList();
   }
 
-  private static boolean isMoving(
+  private static boolean isClearingBacklog(
       GroupEvidence evidence, GroupView.Partition partition, Backlog backlog) {
     boolean hasMoved =
         partition.committed().orElse(0) > backlog.offset()
@@ -217,7 +217,7 @@ final class StuckFindings {
   }
 
   static String names(List<PartitionProgress> partitions) {
-    return Amounts.some(partitions.stream().map(it -> it.partition().id()).toList());
+    return Amounts.abbreviatedList(partitions.stream().map(it -> it.partition().id()).toList());
   }
 
   private static String ago(GroupEvidence evidence, OptionalLong timeMs) {

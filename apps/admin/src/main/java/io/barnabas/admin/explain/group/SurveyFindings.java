@@ -47,14 +47,14 @@ final class SurveyFindings {
                     .computeIfAbsent(
                         GroupProblem.valueOf(finding.cause()), _ -> new LinkedHashMap<>())
                     .put(group, finding)));
-    return byCause.entrySet().stream().map(each -> sum(each.getKey(), each.getValue())).toList();
+    return byCause.entrySet().stream().map(each -> summarizeCause(each.getKey(), each.getValue())).toList();
   }
 
-  private static Finding sum(GroupProblem cause, Map<String, Finding> byGroup) {
+  private static Finding summarizeCause(GroupProblem cause, Map<String, Finding> byGroup) {
     List<String> groups = List.copyOf(byGroup.keySet());
-    return Finding.of(cause, "%s: %s.".formatted(state(cause, groups.size()), Amounts.some(groups)))
+    return Finding.of(cause, "%s: %s.".formatted(describeProblemCount(cause, groups.size()), Amounts.abbreviatedList(groups)))
         // The count of discarded records has no age, so one record would leave a lasting warning.
-        .as(cause == GroupProblem.RECORDS_DISCARDED ? Severity.NOTE : cause.severity())
+        .withSeverity(cause == GroupProblem.RECORDS_DISCARDED ? Severity.NOTE : cause.severity())
         .since(byGroup.values().stream().flatMapToLong(each -> each.sinceMs().stream()).min())
         .details(
             byGroup.entrySet().stream()
@@ -64,7 +64,7 @@ final class SurveyFindings {
         .step("See why.", ShellCommand.of("explain group", groups.getFirst()));
   }
 
-  private static String state(GroupProblem cause, int count) {
+  private static String describeProblemCount(GroupProblem cause, int count) {
     String groups = Amounts.count(count, "group");
     String are = Amounts.countIs(count, "group");
     String have = groups + (count == 1 ? " has" : " have");
@@ -120,7 +120,7 @@ final class SurveyFindings {
               "It is too early to tell about %s: %s. '%s' says why."
                   .formatted(
                       Amounts.count(unclear.size(), "group"),
-                      Amounts.some(unclear),
+                      Amounts.abbreviatedList(unclear),
                       ShellCommand.of("explain group", unclear.getFirst()))));
     }
     if (!unexamined.isEmpty()) {
@@ -131,7 +131,7 @@ final class SurveyFindings {
                   .formatted(
                       Amounts.countIs(unexamined.size(), "group"),
                       limit,
-                      Amounts.some(unexamined),
+                      Amounts.abbreviatedList(unexamined),
                       ShellCommand.of("explain group", unexamined.getFirst()))));
     }
     return gaps;

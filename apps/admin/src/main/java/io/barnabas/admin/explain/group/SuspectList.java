@@ -51,7 +51,7 @@ final class SuspectList {
     SuspectList list = new SuspectList(reports);
     list.readFetches(all);
     return all.stream()
-        .map(list::narrowed)
+        .map(list::withoutRefutedSigns)
         .filter(each -> !each.signs().isEmpty())
         .sorted(Suspect.WORST_FIRST)
         .toList();
@@ -76,12 +76,12 @@ final class SuspectList {
     }
   }
 
-  private Suspect narrowed(Reported each) {
+  private Suspect withoutRefutedSigns(Reported each) {
     List<Sign> signs = new ArrayList<>(each.suspect().signs());
     if (keepsUp(each.suspect(), each.nowMs())) {
       signs.remove(Sign.UNCOMMITTED);
     }
-    if (signs.contains(Sign.REBALANCES) && histories < MAX_HISTORIES && isCalm(each)) {
+    if (signs.contains(Sign.REBALANCES) && histories < MAX_HISTORIES && hasNoRebalanceProblem(each)) {
       signs.remove(Sign.REBALANCES);
     }
     return each.suspect().with(signs);
@@ -108,13 +108,13 @@ final class SuspectList {
         .reduce(OwnerFetch.NEWER);
   }
 
-  private boolean isCalm(Reported each) {
+  private boolean hasNoRebalanceProblem(Reported each) {
     histories++;
     String group = each.suspect().group();
     return reports
         .ask(each.node(), new GroupQuery(group))
         .first()
-        .filter(report -> RebalanceFindings.problem(group, report).isEmpty())
+        .filter(report -> RebalanceFindings.ongoingRebalanceProblem(group, report).isEmpty())
         .isPresent();
   }
 }

@@ -60,14 +60,14 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
     }
     List<String> lagging = names(it -> it.lag().lagMs().orElse(0L) >= NOTABLE_LAG_MS);
     return Stream.of(
-            stopped(),
+            stoppedPartitionsFinding(),
             lateWrites(),
-            otherRetention(),
+            retentionMismatchFinding(),
             missedTombstones(),
             notCopied(),
             failingSteps(),
-            source().or(() -> failingFetches().map(it -> it.details(fetchErrors(reports)))),
-            nearRetention(TopicConfigs.read(admin, reports.reachesAll() ? lagging : List.of())),
+            sourceFailureFinding().or(() -> failingFetches().map(it -> it.details(fetchErrors(reports)))),
+            nearRetention(TopicConfigs.read(admin, reports.allUnfencedBrokersResponded() ? lagging : List.of())),
             skippedRecords(),
             paused(),
             promoting())
@@ -79,11 +79,11 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
   public static Map<String, Finding> byTopic(MirrorView view) {
     Map<String, Finding> worst = new HashMap<>();
     for (MirrorView.Topic each : view.topics()) {
-      MirrorFindings of = new MirrorFindings(view.with(each), Optional.of(each.name()));
-      of.stopped()
-          .or(of::otherRetention)
+      MirrorFindings of = new MirrorFindings(view.restrictedTo(each), Optional.of(each.name()));
+      of.stoppedPartitionsFinding()
+          .or(of::retentionMismatchFinding)
           .or(of::missedTombstones)
-          .or(of::source)
+          .or(of::sourceFailureFinding)
           .or(of::failingFetches)
           .ifPresent(finding -> worst.put(each.name(), finding));
     }
@@ -96,14 +96,14 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
     String what =
         "%s read-only, and copied from %s by the mirror %s. Lag: %s."
             .formatted(subject, view.source(), view.name(), view.lag().inWords());
-    return when(
+    return findingIf(
         !view.topics().isEmpty(),
         Finding.of(MirrorCause.MIRROR_COPYING, what)
             .details(List.of("Old records are deleted when the source deletes them."))
             .step("To accept producers, see what a promotion would do.", command("promote")));
   }
 
-  private Optional<Finding> stopped() {
+  private Optional<Finding> stoppedPartitionsFinding() {
     int count = view.topics().stream().mapToInt(MirrorView.Topic::stopped).sum();
     String what =
         "The mirror %s no longer copies %s."
@@ -113,26 +113,26 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             .limit(MAX_DETAILS)
             .map(it -> "%s-%s: %s".formatted(it.topic(), it.partition(), it.sentence()))
             .toList();
-    return when(count > 0, Finding.of(MirrorCause.MIRROR_STOPPED, what).details(details));
+    return findingIf(count > 0, Finding.of(MirrorCause.MIRROR_STOPPED, what).details(details));
   }
 
   private Optional<Finding> lateWrites() {
     List<String> details = notes(Kind.LATE_WRITE);
     String what =
         "The source of the mirror %s has records that promoted topics lack.".formatted(view.name());
-    return when(
+    return findingIf(
         !details.isEmpty(),
         Finding.of(MirrorCause.MIRROR_LATE_WRITE, what)
             .details(details)
             .step("Stop the source's producers, and produce these records again here."));
   }
 
-  private Optional<Finding> otherRetention() {
+  private Optional<Finding> retentionMismatchFinding() {
     List<String> details = topicNotes(MirrorStatus.KEEPS_OTHER_RECORDS);
     String what =
         "The mirror %s cannot apply the source's retention, so a planned promotion would wait."
             .formatted(view.name());
-    return when(
+    return findingIf(
         !details.isEmpty(), Finding.of(MirrorCause.MIRROR_OTHER_RETENTION, what).details(details));
   }
 
@@ -141,7 +141,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
     String what =
         "The mirror %s may have missed tombstones, so a planned promotion would wait."
             .formatted(view.name());
-    return when(
+    return findingIf(
         !details.isEmpty(),
         Finding.of(MirrorCause.MIRROR_MISSED_TOMBSTONES, what)
             .details(details)
@@ -156,7 +156,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
     List<String> details = topicNotes(MirrorStatus.HAS_GAPS);
     String what =
         "The mirror %s has skipped records that its source had deleted.".formatted(view.name());
-    return when(
+    return findingIf(
         !details.isEmpty(),
         Finding.of(MirrorCause.MIRROR_SKIPPED_RECORDS, what)
             .details(details)
@@ -170,8 +170,8 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             .toList();
     String what =
         "The mirror %s selects %s, but has no copy."
-            .formatted(view.name(), Amounts.some(notes.stream().map(Note::subject).toList()));
-    return when(
+            .formatted(view.name(), Amounts.abbreviatedList(notes.stream().map(Note::subject).toList()));
+    return findingIf(
         !notes.isEmpty(),
         Finding.of(MirrorCause.MIRROR_TOPIC_NOT_COPIED, what)
             .details(notes.stream().limit(MAX_DETAILS).map(MirrorView::line).toList())
@@ -185,7 +185,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             .filter(sentence -> sentence.startsWith(MirrorStatus.STEP_FAILS))
             .toList();
     String what = "The mirror %s does not follow all of its source.".formatted(view.name());
-    return when(
+    return findingIf(
         !details.isEmpty() && !view.isPaused() && view.notesOf(Kind.SOURCE).isEmpty(),
         Finding.of(MirrorCause.MIRROR_STEP_FAILS, what).details(details));
   }
@@ -200,7 +200,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
         .toList();
   }
 
-  private Optional<Finding> source() {
+  private Optional<Finding> sourceFailureFinding() {
     String what =
         "The mirror %s cannot use its source at %s.".formatted(view.name(), view.source());
     return view.notesOf(Kind.SOURCE).stream()
@@ -213,7 +213,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
     int count = view.topics().stream().mapToInt(MirrorView.Topic::failing).sum();
     String what =
         "The mirror %s cannot fetch %s.".formatted(view.name(), Amounts.count(count, "partition"));
-    return when(count > 0, withRemedies(Finding.of(MirrorCause.MIRROR_FETCH_FAILS, what)));
+    return findingIf(count > 0, withRemedies(Finding.of(MirrorCause.MIRROR_FETCH_FAILS, what)));
   }
 
   private List<String> fetchErrors(Reports reports) {
@@ -248,22 +248,22 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
         view.topics().stream()
             .flatMap(it ->
                 Stream.of(
-                    near(it, configs, "delete", "retention.ms"),
-                    near(it, configs, "compact", "delete.retention.ms")))
+                    describeLagNearRetention(it, configs, "delete", "retention.ms"),
+                    describeLagNearRetention(it, configs, "compact", "delete.retention.ms")))
             .flatMap(Optional::stream)
             .limit(MAX_DETAILS)
             .toList();
     String what =
         "The source may delete records or tombstones before the mirror %s has them."
             .formatted(view.name());
-    return when(
+    return findingIf(
         !details.isEmpty(),
         Finding.of(MirrorCause.MIRROR_NEAR_RETENTION, what)
             .details(details)
             .step("Raise these settings at the source until the mirror has caught up."));
   }
 
-  private static Optional<String> near(
+  private static Optional<String> describeLagNearRetention(
       MirrorView.Topic topic, TopicConfigs configs, String policy, String setting) {
     long lagMs = topic.lag().lagMs().orElse(0L);
     return configs
@@ -276,7 +276,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
   }
 
   private Optional<Finding> paused() {
-    return when(
+    return findingIf(
         view.isPaused(),
         Finding.of(MirrorCause.MIRROR_PAUSED, "The mirror %s is paused.".formatted(view.name()))
             .step("Resume it before the source deletes what it lacks.", command("resume")));
@@ -284,8 +284,8 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
 
   private Optional<Finding> promoting() {
     List<String> names = names(MirrorView.Topic::isPromoting);
-    String what = "The promotion of %s is under way.".formatted(Amounts.some(names));
-    return when(
+    String what = "The promotion of %s is under way.".formatted(Amounts.abbreviatedList(names));
+    return findingIf(
         !names.isEmpty(),
         Finding.of(MirrorCause.MIRROR_PROMOTING, what).details(notes(Kind.PROMOTION)));
   }
@@ -306,7 +306,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
     return ShellCommand.of("mirror " + name, view.name());
   }
 
-  private static Optional<Finding> when(boolean holds, Finding finding) {
+  private static Optional<Finding> findingIf(boolean holds, Finding finding) {
     return holds ? Optional.of(finding) : Optional.empty();
   }
 }

@@ -94,7 +94,7 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
    *
    * @param isRemovable whether other brokers could take its replicas
    */
-  public Finding fenced(int node, boolean isRemovable) {
+  public Finding fencedBrokerFinding(int node, boolean isRemovable) {
     Step ifLost =
         isRemovable
             ? Step.of(
@@ -105,7 +105,7 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
             : Step.of(ClusterAdvice.REPLACEMENT);
     Finding finding =
         Finding.of(TopicCause.BROKER_FENCED, whyFenced(node))
-            .step(ClusterAdvice.toStart(List.of(node)))
+            .step(ClusterAdvice.restartAdvice(List.of(node)))
             .steps(List.of(ifLost));
     return fencing(node).map(event -> finding.since(event.timeMs())).orElse(finding);
   }

@@ -91,10 +91,10 @@ public final class ClientFindings {
     Map<String, List<Refused>> byError = new LinkedHashMap<>();
     all.forEach(
         it -> byError.computeIfAbsent(it.refusal().error(), _ -> new ArrayList<>()).add(it));
-    return byError.values().stream().limit(MAX_FINDINGS).map(ClientFindings::refused).toList();
+    return byError.values().stream().limit(MAX_FINDINGS).map(ClientFindings::refusedWritesFinding).toList();
   }
 
-  private static Finding refused(List<Refused> alike) {
+  private static Finding refusedWritesFinding(List<Refused> alike) {
     Refused latest = alike.getFirst();
     Map<ClientKey, Refused> byClient = new LinkedHashMap<>();
     alike.forEach(each -> byClient.putIfAbsent(each.client(), each));
@@ -114,9 +114,9 @@ public final class ClientFindings {
                             ? ""
                             : ", as were those of " + Amounts.count(others, "other client"),
                         Amounts.duration(latest.ageMs())))
-            .as(latest.ageMs() < ONGOING_MS ? Severity.WARNING : Severity.NOTE)
+            .withSeverity(latest.ageMs() < ONGOING_MS ? Severity.WARNING : Severity.NOTE)
             .since(alike.stream().mapToLong(each -> each.refusal().firstMs()).min())
-            .details(others == 0 ? List.of() : named(byClient.values()))
+            .details(others == 0 ? List.of() : describeClients(byClient.values()))
             .step("See the client.", ShellCommand.of("explain client", latest.client().clientId()));
     return latest
         .refusal()
@@ -126,7 +126,7 @@ public final class ClientFindings {
         .orElse(finding);
   }
 
-  private static List<String> named(Collection<Refused> clients) {
+  private static List<String> describeClients(Collection<Refused> clients) {
     List<String> lines = new ArrayList<>();
     clients.stream().limit(MAX_NAMED_CLIENTS).map(Refused::detail).forEach(lines::add);
     if (clients.size() > lines.size()) {
@@ -143,11 +143,11 @@ public final class ClientFindings {
     return transactions.stream()
         .filter(each -> each.openForMs().orElse(0) > LONG_TRANSACTION_MS)
         .limit(MAX_FINDINGS)
-        .map(ClientFindings::open)
+        .map(ClientFindings::openTransactionFinding)
         .toList();
   }
 
-  private static Finding open(TransactionSummary transaction) {
+  private static Finding openTransactionFinding(TransactionSummary transaction) {
     List<HeldUpPartition> held = transaction.holdsUp();
     Finding finding =
         Finding.of(
@@ -159,7 +159,7 @@ public final class ClientFindings {
                         new PartitionNames(held.stream().map(HeldUpPartition::id).toList())))
             .since(transaction.sinceMs());
     boolean isTooLong = transaction.openForMs().orElse(0) > TOO_LONG_TRANSACTION_MS;
-    Finding rated = finding.as(isTooLong ? Severity.WARNING : Severity.NOTE);
+    Finding rated = finding.withSeverity(isTooLong ? Severity.WARNING : Severity.NOTE);
     return transaction
         .transaction()
         .map(id ->

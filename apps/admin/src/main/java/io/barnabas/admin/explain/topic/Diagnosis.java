@@ -101,7 +101,7 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
     return new Diagnosis(
         TopicCause.BROKER_FENCED,
         brokers.whyFenced(node),
-        Step.of(ClusterAdvice.toStart(List.of(node))));
+        Step.of(ClusterAdvice.restartAdvice(List.of(node))));
   }
 
   static Diagnosis ofSilent() {

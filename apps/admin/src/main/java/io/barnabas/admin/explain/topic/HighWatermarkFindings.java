@@ -32,7 +32,7 @@ final class HighWatermarkFindings {
     return Optional.of(
         Finding.of(
                 TopicCause.HIGH_WATERMARK_STOPPED,
-                names.with("has", "have") + " records that consumers cannot read.")
+                names.withVerb("has", "have") + " records that consumers cannot read.")
             .because(
                 "The high watermark stops while the ISR is below min.insync.replicas. After a"
                     + " change of leader it can stand below acknowledged records, and then"

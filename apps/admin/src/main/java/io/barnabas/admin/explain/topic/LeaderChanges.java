@@ -66,7 +66,7 @@ public final class LeaderChanges {
               "%s since %s, because %s."
                   .formatted(
                       change.leader() < 0 ? "no leader" : "leader " + change.leader(),
-                      Amounts.second(event.timeMs()),
+                      Amounts.timestampToSecond(event.timeMs()),
                       event.reason()))
           .ifPresent(text ->
               alike

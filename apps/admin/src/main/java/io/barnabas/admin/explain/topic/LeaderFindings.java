@@ -86,7 +86,7 @@ final class LeaderFindings {
   private static Finding finding(List<Election> elections) {
     Election latest = elections.getFirst();
     Finding finding =
-        Finding.of(cause(latest), what(elections))
+        Finding.of(cause(latest), describeLeaderChange(elections))
             .since(latest.event().timeMs())
             .because(capitalized(latest.event().reason()) + ".");
     if (latest.change().unclean()) {
@@ -94,7 +94,7 @@ final class LeaderFindings {
           finding.details(List.of("The election was unclean: acknowledged records may be lost."));
     }
     return !latest.event().cause().equals(Cause.Type.MAINTENANCE.name())
-            && elections.stream().map(Election::partition).anyMatch(LeaderFindings::mayReturn)
+            && elections.stream().map(Election::partition).anyMatch(LeaderFindings::canPreferredLeaderReturn)
         ? finding.step(
             "The preferred leader is in the ISR. With auto.leader.rebalance.enable it leads again"
                 + " after seconds, or minutes if it keeps failing. This does it at once.",
@@ -102,7 +102,7 @@ final class LeaderFindings {
         : finding;
   }
 
-  private static String what(List<Election> elections) {
+  private static String describeLeaderChange(List<Election> elections) {
     PartitionNames names =
         new PartitionNames(
             elections.stream()
@@ -116,12 +116,12 @@ final class LeaderFindings {
         elections.stream().map(it -> it.change().leaderBefore()).distinct().sorted().toList();
     return before.getFirst() < 0
         ? "%s led by %s, after a time without a leader."
-            .formatted(names.with("is", "are"), Amounts.nodes(now))
+            .formatted(names.withVerb("is", "are"), Amounts.nodes(now))
         : "The leadership of %s moved from %s to %s."
             .formatted(names, Amounts.nodes(before), Amounts.nodes(now));
   }
 
-  private static boolean mayReturn(PartitionView partition) {
+  private static boolean canPreferredLeaderReturn(PartitionView partition) {
     PartitionView.ReplicaPosition preferred = partition.replicas().getFirst();
     return preferred.isInSync() && !preferred.isLeader();
   }

@@ -12,7 +12,7 @@ record PartitionNames(List<TopicPartition> all) {
    * Returns the partitions' names followed by the singular or plural verb, such as {@code a-0 and
    * a-1 are}.
    */
-  String with(String singular, String plural) {
+  String withVerb(String singular, String plural) {
     return this + " " + (all.size() == 1 ? singular : plural);
   }
 

@@ -79,19 +79,19 @@ public final class ReplicaFindings {
   private static Stream<Case> cases(
       PartitionView partition, BrokerStates brokers, List<Integer> silent) {
     if (partition.leader().isEmpty()) {
-      return offline(Symptom.OFFLINE, partition, brokers);
+      return diagnoseOfflinePartition(Symptom.OFFLINE, partition, brokers);
     }
     return partition.replicas().stream()
             .anyMatch(it -> it.isLeader() && it.waitsFor(RecoveryWait.AMBIGUOUS_TAIL))
-        ? offline(Symptom.LEADER_WAITS, partition, brokers)
-        : led(partition, brokers, silent);
+        ? diagnoseOfflinePartition(Symptom.LEADER_WAITS, partition, brokers)
+        : diagnoseLedPartition(partition, brokers, silent);
   }
 
   /**
    * Diagnoses an offline partition through the replicas that could lead it: those in the ISR or
    * ELR, or all if both are empty.
    */
-  private static Stream<Case> offline(
+  private static Stream<Case> diagnoseOfflinePartition(
       Symptom symptom, PartitionView partition, BrokerStates brokers) {
     boolean namesNone = partition.isr().isEmpty() && partition.elr().isEmpty();
     List<Case> cases = new ArrayList<>();
@@ -99,7 +99,7 @@ public final class ReplicaFindings {
       if (namesNone || mayLead(partition, replica)) {
         Diagnosis.ofNode(replica, brokers)
             .or(() -> Diagnosis.ofCandidate(replica))
-            .map(it -> at(symptom, partition, replica, it, partition.leaderEvent()))
+            .map(it -> caseForReplica(symptom, partition, replica, it, partition.leaderEvent()))
             .ifPresent(cases::add);
       }
     }
@@ -119,7 +119,7 @@ public final class ReplicaFindings {
     return partition.isr().contains(replica.node()) || partition.elr().contains(replica.node());
   }
 
-  private static Stream<Case> led(
+  private static Stream<Case> diagnoseLedPartition(
       PartitionView partition, BrokerStates brokers, List<Integer> silent) {
     boolean isUnderMinIsr = partition.isr().size() < partition.minIsr();
     List<Case> cases = new ArrayList<>();
@@ -128,7 +128,7 @@ public final class ReplicaFindings {
       if (replica.isInSync()) {
         Symptom symptom = replica.isLeader() ? Symptom.LEADER_REFUSES : Symptom.DELAYED;
         ofNode
-            .map(it -> at(symptom, partition, replica, it, brokers.diskProblem(replica.node())))
+            .map(it -> caseForReplica(symptom, partition, replica, it, brokers.diskProblem(replica.node())))
             .or(() -> silentLeader(partition, replica).filter(_ -> silent.contains(replica.node())))
             .ifPresent(cases::add);
         continue;
@@ -138,7 +138,7 @@ public final class ReplicaFindings {
           diagnosis.cause() == TopicCause.REASSIGNING
               ? Symptom.REASSIGNING
               : isUnderMinIsr ? Symptom.UNDER_MIN_ISR : Symptom.UNDER_REPLICATED;
-      cases.add(at(symptom, partition, replica, diagnosis, replica.outOfSyncEvent()));
+      cases.add(caseForReplica(symptom, partition, replica, diagnosis, replica.outOfSyncEvent()));
     }
     return cases.stream();
   }
@@ -146,11 +146,11 @@ public final class ReplicaFindings {
   private static Optional<Case> silentLeader(PartitionView partition, ReplicaPosition replica) {
     return replica.isLeader()
         ? Optional.of(
-            at(Symptom.LEADER_SILENT, partition, replica, Diagnosis.ofSilent(), Optional.empty()))
+            caseForReplica(Symptom.LEADER_SILENT, partition, replica, Diagnosis.ofSilent(), Optional.empty()))
         : Optional.empty();
   }
 
-  private static Case at(
+  private static Case caseForReplica(
       Symptom symptom,
       PartitionView partition,
       ReplicaPosition replica,
@@ -170,8 +170,8 @@ public final class ReplicaFindings {
             && cases.stream().anyMatch(it -> it.id().topic().equals(GROUP_METADATA_TOPIC_NAME));
     String commits = stopsCommits ? " Consumer groups cannot commit their offsets there." : "";
     Finding finding =
-        Finding.of(key.cause(), what(key, names) + commits)
-            .as(severity(key.symptom()))
+        Finding.of(key.cause(), describeSymptom(key, names) + commits)
+            .withSeverity(severity(key.symptom()))
             .since(
                 cases.stream()
                     .flatMap(each -> each.since().stream())
@@ -180,12 +180,12 @@ public final class ReplicaFindings {
             .because(first.diagnosis().why())
             .steps(first.diagnosis().steps());
     boolean isOffline = key.symptom() == Symptom.OFFLINE || key.symptom() == Symptom.LEADER_WAITS;
-    return (isOffline ? withWaysOut(finding, cases, brokers) : withEvidence(finding, first))
-        .at(key.node());
+    return (isOffline ? withOfflineRemedies(finding, cases, brokers) : withEvidence(finding, first))
+        .onNode(key.node());
   }
 
-  private static String what(Key key, PartitionNames names) {
-    String subject = names.with("is", "are");
+  private static String describeSymptom(Key key, PartitionNames names) {
+    String subject = names.withVerb("is", "are");
     int node = key.node().orElse(-1);
     return switch (key.symptom()) {
       case OFFLINE -> subject + " offline: there is no leader.";
@@ -199,7 +199,7 @@ public final class ReplicaFindings {
           "%s under-replicated: node %s is not in the ISR.".formatted(subject, node);
       case DELAYED ->
           "%s node %s in the ISR, which cannot write, so acks=all waits."
-              .formatted(names.with("has", "have"), node);
+              .formatted(names.withVerb("has", "have"), node);
       case REASSIGNING -> "%s being reassigned to node %s.".formatted(subject, node);
     };
   }
@@ -232,7 +232,7 @@ public final class ReplicaFindings {
    * Adds the remedies to a finding about offline partitions: first those that lose nothing, and
    * then the unclean election of each partition.
    */
-  private static Finding withWaysOut(Finding finding, List<Case> cases, BrokerStates brokers) {
+  private static Finding withOfflineRemedies(Finding finding, List<Case> cases, BrokerStates brokers) {
     Case first = cases.getFirst();
     List<Integer> behind =
         first.partition().replicas().stream()

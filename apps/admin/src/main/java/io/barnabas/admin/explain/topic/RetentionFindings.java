@@ -123,7 +123,7 @@ record RetentionFindings(
 
   private Optional<Finding> deletion(PartitionRetention log, PartitionNames names) {
     String what =
-        "%s records beyond %s.".formatted(names.with("keeps", "keep"), limits(log.settings()));
+        "%s records beyond %s.".formatted(names.withVerb("keeps", "keep"), limits(log.settings()));
     return switch (log.deletion()) {
       case EMPTY, NO_DELETE_POLICY, NO_LIMIT, WITHIN_LIMITS, UNKNOWN -> Optional.empty();
       case NEXT_CHECK ->
@@ -139,24 +139,24 @@ record RetentionFindings(
           Optional.of(
               Finding.of(TopicCause.RETENTION_NOT_REPLICATED, what)
                   .because("Retention stops at the high watermark, which waits for the ISR."));
-      case FUTURE_TIMESTAMP -> future(log);
+      case FUTURE_TIMESTAMP -> futureTimestampFinding(log);
       case ACTIVE_SEGMENT ->
           Optional.of(
-              wholeSegment(Finding.of(TopicCause.RETENTION_ACTIVE_SEGMENT, what), log)
+              withSmallerSegmentAdvice(Finding.of(TopicCause.RETENTION_ACTIVE_SEGMENT, what), log)
                   .because(
                       "Retention deletes only whole segments, and all records are in the active"
                           + " segment.")
                   .details(List.of(activeSegment(log))));
       case PARTLY_RETAINED ->
           Optional.of(
-              wholeSegment(Finding.of(TopicCause.RETENTION_WHOLE_SEGMENT, what), log)
+              withSmallerSegmentAdvice(Finding.of(TopicCause.RETENTION_WHOLE_SEGMENT, what), log)
                   .because(
                       "Retention deletes only whole segments, and the oldest one also has records"
                           + " within the limits."));
     };
   }
 
-  private Optional<Finding> future(PartitionRetention any) {
+  private Optional<Finding> futureTimestampFinding(PartitionRetention any) {
     PartitionRetention log =
         partitions.stream()
             .filter(each -> each.deletion() == any.deletion())
@@ -183,17 +183,17 @@ record RetentionFindings(
                 TopicCause.RETENTION_FUTURE_TIMESTAMP,
                 "The oldest segment of %s does not age, and retention.ms deletes nothing after it."
                     .formatted(id(log)))
-            .as(timestampMs - nowMs > FAR_AHEAD_MS ? Severity.WARNING : Severity.NOTE)
+            .withSeverity(timestampMs - nowMs > FAR_AHEAD_MS ? Severity.WARNING : Severity.NOTE)
             .because(
                 "A record in it has the timestamp %s, which is %s in the future."
-                    .formatted(Amounts.second(timestampMs), Amounts.duration(timestampMs - nowMs)))
+                    .formatted(Amounts.timestampToSecond(timestampMs), Amounts.duration(timestampMs - nowMs)))
             .step(
                 "Correct the producer's timestamps, or let the leader set them.",
-                set("message.timestamp.type=LogAppendTime"))
+                configSetCommand("message.timestamp.type=LogAppendTime"))
             .steps(List.of(trim)));
   }
 
-  private Finding wholeSegment(Finding finding, PartitionRetention log) {
+  private Finding withSmallerSegmentAdvice(Finding finding, PartitionRetention log) {
     Settings settings = log.settings();
     List<Object> smaller = new ArrayList<>();
     // In whole seconds, because the commands take no unit for milliseconds.
@@ -209,15 +209,15 @@ record RetentionFindings(
     Finding advised =
         smaller.isEmpty()
             ? finding
-            : finding.step("Roll segments sooner from now on.", set(smaller.toArray()));
-    return withTrim(advised, log).details(trimmed(log));
+            : finding.step("Roll segments sooner from now on.", configSetCommand(smaller.toArray()));
+    return withTrim(advised, log).details(describeTrimmedRecords(log));
   }
 
   /**
    * Returns a line which explains that trimmed records stay on disk, if the log start offset lies
    * inside the oldest segment.
    */
-  private List<String> trimmed(PartitionRetention log) {
+  private List<String> describeTrimmedRecords(PartitionRetention log) {
     return log.logStartOffset() > log.oldest().baseOffset()
         ? List.of(
             ("Clients cannot read %s before offset %s any more. The trimmed records stay on the"
@@ -257,11 +257,11 @@ record RetentionFindings(
             afterMs.isEmpty()
                 ? ""
                 : ", or with the first record after %s (segment.ms)"
-                    .formatted(Amounts.second(afterMs.getAsLong())));
+                    .formatted(Amounts.timestampToSecond(afterMs.getAsLong())));
   }
 
   private Optional<Finding> compaction(PartitionRetention log, PartitionNames names) {
-    String what = "%s records that are not compacted yet.".formatted(names.with("has", "have"));
+    String what = "%s records that are not compacted yet.".formatted(names.withVerb("has", "have"));
     Settings settings = log.settings();
     return switch (state(log)) {
       case DONE, DUE, UNKNOWN -> Optional.empty();
@@ -320,7 +320,7 @@ record RetentionFindings(
     return log.compaction().map(Compaction::state).orElse(Compaction.State.DONE);
   }
 
-  private ShellCommand set(Object... assignments) {
+  private ShellCommand configSetCommand(Object... assignments) {
     List<Object> arguments = new ArrayList<>(List.of(topic));
     arguments.addAll(List.of(assignments));
     return ShellCommand.of("topics config set", arguments.toArray());

@@ -42,8 +42,8 @@ public final class SetAsideFindings {
    */
   public static List<Finding> of(Responses<SetAsideReport> responses) {
     return Stream.concat(
-            RecordLosses.in(responses.byNode()).findings().stream()
-                .map(each -> each.at(OptionalInt.empty())),
+            RecordLosses.fromReports(responses.byNode()).findings().stream()
+                .map(each -> each.onNode(OptionalInt.empty())),
             note(responses).stream())
         .toList();
   }
@@ -66,16 +66,16 @@ public final class SetAsideFindings {
     return found.stream()
         .findFirst()
         .map(newest ->
-            (found.size() == 1 ? one(newest) : several(reports, found)).steps(steps(newest)));
+            (found.size() == 1 ? singleFolderFinding(newest) : multipleFoldersFinding(reports, found)).steps(steps(newest)));
   }
 
-  private static Finding one(Found only) {
+  private static Finding singleFolderFinding(Found only) {
     Finding finding =
         Finding.of(TopicCause.FILES_SET_ASIDE, only.what()).since(only.folder().timeMs());
     return only.folder().reason().map(finding::because).orElse(finding);
   }
 
-  private static Finding several(Map<Integer, SetAsideReport> reports, List<Found> found) {
+  private static Finding multipleFoldersFinding(Map<Integer, SetAsideReport> reports, List<Found> found) {
     long total = reports.values().stream().mapToLong(SetAsideReport::total).sum();
     List<String> lines = found.stream().limit(SetAsideReport.MAX_FOLDERS).map(Found::line).toList();
     String what =

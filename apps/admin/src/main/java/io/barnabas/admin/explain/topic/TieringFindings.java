@@ -23,10 +23,10 @@ public final class TieringFindings {
   public static Optional<Finding> failure(TieringView view, long nowMs) {
     return view.failure()
         .map(failure ->
-            Finding.of(TopicCause.TIERING_FAILS, view.failing())
+            Finding.of(TopicCause.TIERING_FAILS, view.describeFailure())
                 .because(ErrorMessages.sentence(failure.reason()))
                 .since(nowMs - failure.ageMs())
-                .details(List.of(view.sizes()))
+                .details(List.of(view.describeSizes()))
                 .step(TieringView.REMEDY, ShellCommand.of("cluster disks")));
   }
 
@@ -40,7 +40,7 @@ public final class TieringFindings {
         Collections.max(partitions, Comparator.comparingLong(TieredPartition::remoteBytes));
     String topic = largest.topic();
     Finding tiered =
-        Finding.of(TopicCause.TIERED, view.sizes())
+        Finding.of(TopicCause.TIERED, view.describeSizes())
             .because(
                 "A segment is uploaded when it is closed, replicated, and before the first open"
                     + " transaction. Only then can it leave the disk.")
@@ -105,8 +105,8 @@ public final class TieringFindings {
                 + " all their records are beyond the local retention.")
             .formatted(
                 Amounts.bytes(bytes),
-                described(topic, configs, "segment.bytes").orElse("segment.bytes"),
-                described(topic, configs, "segment.ms").orElse("segment.ms")));
+                formatLimit(topic, configs, "segment.bytes").orElse("segment.bytes"),
+                formatLimit(topic, configs, "segment.ms").orElse("segment.ms")));
   }
 
   private static Optional<String> localRetention(String topic, TopicConfigs configs) {
@@ -115,7 +115,7 @@ public final class TieringFindings {
     }
     List<String> limits =
         Stream.of("local.retention.ms", "local.retention.bytes")
-            .flatMap(name -> described(topic, configs, name).stream())
+            .flatMap(name -> formatLimit(topic, configs, name).stream())
             .toList();
     return Optional.of(
         limits.isEmpty()
@@ -127,7 +127,7 @@ public final class TieringFindings {
    * Formats a topic's limit as "name (value)", or returns empty if the setting is unknown or
    * negative.
    */
-  private static Optional<String> described(String topic, TopicConfigs configs, String setting) {
+  private static Optional<String> formatLimit(String topic, TopicConfigs configs, String setting) {
     return configs
         .value(topic, setting)
         .map(Long::parseLong)

@@ -118,19 +118,19 @@ public final class TopicExplainer {
   private Explanation complete(
       Explanation.Builder out, PartitionPage page, PartitionPage problems, BrokerStates brokers) {
     ReplicaFindings.of(problems, brokers)
-        .forEach(each -> out.finding(each.at(OptionalInt.empty())));
-    addSilence(out, page, brokers);
+        .forEach(each -> out.finding(each.onNode(OptionalInt.empty())));
+    addSilentNodes(out, page, brokers);
     addMoves(out, page);
     addRefusedWrites(out, brokers);
     addTransactions(out, page, brokers);
-    out.findings(GroupExplainer.rebalancing(reports, Optional.of(topic)));
+    out.findings(GroupExplainer.rebalancingFindings(reports, Optional.of(topic)));
     out.findings(LeaderFindings.of(page.partitions()));
     out.findings(
         SetAsideFindings.of(reports.askAll(new SetAsideQuery(Optional.of(topic), partition))));
     Responses<TieringReport> tiering = reports.askAll(new TieringQuery(Optional.of(topic)));
     List<Finding> mirrored =
         MirrorFindings.read(admin, reports, tiering.byNode().keySet(), Optional.of(topic));
-    List<Finding> tiered = tiered(tiering, page.timeMs());
+    List<Finding> tiered = tieringFindings(tiering, page.timeMs());
     out.findings(mirrored).findings(tiered);
     RetentionFindings retention = retention(out, brokers);
     // In a mirrored or a tiered topic, the segments on disk do not decide the log start.
@@ -152,14 +152,14 @@ public final class TopicExplainer {
    * Records the nodes that gave no report; they affect the verdict only if they have a replica.
    * Adds a finding if a silent node is in the ISR while no controller is active.
    */
-  private void addSilence(Explanation.Builder out, PartitionPage page, BrokerStates brokers) {
+  private void addSilentNodes(Explanation.Builder out, PartitionPage page, BrokerStates brokers) {
     out.unknowns(brokers.gaps(page.missing()))
-        .gaps(
+        .addGaps(
             brokers.gaps(
-                page.missing().stream().filter(it -> has(page, it.node(), _ -> true)).toList()));
+                page.missing().stream().filter(it -> hasMatchingReplica(page, it.node(), _ -> true)).toList()));
     List<Integer> inSync =
         page.missing().stream()
-            .filter(it -> it.isSilent() && has(page, it.node(), ReplicaPosition::isInSync))
+            .filter(it -> it.isSilent() && hasMatchingReplica(page, it.node(), ReplicaPosition::isInSync))
             .map(MissingNode::node)
             .toList();
     if (!inSync.isEmpty() && lacksActiveController()) {
@@ -173,7 +173,7 @@ public final class TopicExplainer {
     }
   }
 
-  private static boolean has(PartitionPage page, int node, Predicate<ReplicaPosition> condition) {
+  private static boolean hasMatchingReplica(PartitionPage page, int node, Predicate<ReplicaPosition> condition) {
     return page.partitions().stream()
         .flatMap(each -> each.replicas().stream())
         .anyMatch(replica -> replica.node() == node && condition.test(replica));
@@ -225,7 +225,7 @@ public final class TopicExplainer {
   private void addTransactions(Explanation.Builder out, PartitionPage page, BrokerStates brokers) {
     Set<TopicPartition> held =
         page.partitions().stream()
-            .filter(each -> each.replicas().stream().anyMatch(TopicExplainer::holdsBack))
+            .filter(each -> each.replicas().stream().anyMatch(TopicExplainer::hasOpenTransaction))
             .map(each -> new TopicPartition(topic, each.partition()))
             .collect(Collectors.toSet());
     // Kafka's admin client would wait for a silent broker.
@@ -243,12 +243,12 @@ public final class TopicExplainer {
     }
   }
 
-  private static boolean holdsBack(ReplicaPosition replica) {
+  private static boolean hasOpenTransaction(ReplicaPosition replica) {
     return replica.isLeader()
         && replica.lastStableOffset().orElse(0L) < replica.highWatermark().orElse(0L);
   }
 
-  private List<Finding> tiered(Responses<TieringReport> responses, long nowMs) {
+  private List<Finding> tieringFindings(Responses<TieringReport> responses, long nowMs) {
     List<TieredPartition> partitions =
         responses.byNode().values().stream()
             .flatMap(report -> report.partitions().stream())
@@ -258,7 +258,7 @@ public final class TopicExplainer {
         ? List.of()
         : TieringFindings.of(
             partitions,
-            TopicConfigs.read(admin, reports.reachesAll() ? List.of(topic) : List.of()),
+            TopicConfigs.read(admin, reports.allUnfencedBrokersResponded() ? List.of(topic) : List.of()),
             nowMs);
   }
 

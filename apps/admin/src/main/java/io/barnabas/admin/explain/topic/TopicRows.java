@@ -36,7 +36,7 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
 
   /**
    * Reads a page of topics, each with its worst problem, from all brokers. @throws RuntimeException
-   * if no broker reports; see {@link Responses#orThrow}
+   * if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static TopicRows read(Reports reports, TopicList.Selection selection) {
     return read(reports, selection, reports.askAll(TieringView.ALL));
@@ -91,7 +91,7 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
   }
 
   private static List<String> gaps(Reports reports, List<MissingNode> missing) {
-    return reports.unfenced(missing).stream()
+    return reports.withoutFencedBrokers(missing).stream()
         .filter(node -> node.reason() != MissingNode.Reason.TOO_OLD)
         .map(MissingNode::message)
         .distinct()

@@ -88,7 +88,7 @@ class HealthFindingsTest {
   @Test
   void aNodeWithConflictingMetadataIsNotTakenForLost() {
     Finding effect =
-        Finding.of(TopicCause.BROKER_FENCED, "t-0 is under-replicated.").at(OptionalInt.of(2));
+        Finding.of(TopicCause.BROKER_FENCED, "t-0 is under-replicated.").onNode(OptionalInt.of(2));
     List<Member> members =
         List.of(
             member(1, Member.State.OK, Optional.empty()),
@@ -111,8 +111,8 @@ class HealthFindingsTest {
   void eachProblemNamesItsNodeAndTakesInItsEffects() {
     Finding effect =
         Finding.of(TopicCause.BROKER_FENCED, "t-0 is offline.")
-            .as(Severity.ERROR)
-            .at(OptionalInt.of(2));
+            .withSeverity(Severity.ERROR)
+            .onNode(OptionalInt.of(2));
     List<Finding> found =
         findings(
             OptionalInt.of(1),

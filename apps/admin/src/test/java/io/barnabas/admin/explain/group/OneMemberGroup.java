@@ -136,7 +136,7 @@ final class OneMemberGroup {
   }
 
   Explanation explain() {
-    return GroupExplainer.judge(
+    return GroupExplainer.explainFromEvidence(
         new GroupEvidence(
             view(), software.stream().map(this::client).toList(), hasAllFetches, NOW_MS),
         Explanation.of("Group g", NOW_MS));

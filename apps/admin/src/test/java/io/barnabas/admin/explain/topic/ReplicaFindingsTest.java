@@ -72,7 +72,7 @@ class ReplicaFindingsTest {
 
   @Test
   void theAdviceToRemoveABrokerSaysWhatThatNeeds() {
-    assertThat(BROKERS.fenced(3, true).steps().getLast().text())
+    assertThat(BROKERS.fencedBrokerFinding(3, true).steps().getLast().text())
         .contains("empty directory", "has a leader, and a running broker");
     PartitionView onUnregistered =
         partition(0, "'leader':1,'isr':[1]", LEADER + ",{'node':4,'source':'NONE'}");
@@ -114,7 +114,7 @@ class ReplicaFindingsTest {
   void anElectionIsNotAdvisedForALeaderThatItWouldNotReplace() {
     String leader = "{'node':1,'source':'NONE','leader':true,'inSync':true,'offlineReason':'full'}";
     assertThat(findings(List.of(), partition(0, "'leader':1,'isr':[1]", leader)).getFirst().steps())
-        .noneMatch(UncleanElectionAdvice::includes);
+        .noneMatch(UncleanElectionAdvice::isUncleanElection);
   }
 
   @Test
@@ -126,7 +126,7 @@ class ReplicaFindingsTest {
             .toArray(PartitionView[]::new);
     List<Step> steps =
         findings(List.of(), partitions).getFirst().steps().stream()
-            .filter(UncleanElectionAdvice::includes)
+            .filter(UncleanElectionAdvice::isUncleanElection)
             .toList();
     assertThat(steps.stream().flatMap(step -> step.command().stream()))
         .containsExactlyElementsOf(

@@ -17,7 +17,7 @@ final class VerdictRules {
             "A stuck group is not healthy under a new coordinator",
             "healthy although a consumer hangs",
             Mutation.replaceBody(
-                "admin.explain.group.GroupEvidence", "changedMs", "return sampledSinceMs();"),
+                "admin.explain.group.GroupEvidence", "membersChangedMs", "return sampledSinceMs();"),
             "!features",
             "a hung consumer",
             "its coordinator moves"),
@@ -43,7 +43,7 @@ final class VerdictRules {
         SimulatedBugs.rule(
             "A cluster whose disks hang is not healthy",
             "healthy although a producer",
-            Mutation.replaceBody(BrokerDisks.class, "with", "return this;"),
+            Mutation.replaceBody(BrokerDisks.class, "withHungDirectories", "return this;"),
             "!features",
             "a lasting outage",
             "the disks hang",
