@@ -355,7 +355,8 @@ class SchemaCommandsTest {
     config.put("bootstrap.servers", "127.0.0.1:" + own.node().addresses().getFirst().getPort());
     try (Reports reports = new Reports(config)) {
       SchemaRequest request = new SchemaRequest("GET", "/subjects/" + subject + "/versions/1", "");
-      String body = reports.askOne(reports.brokers().getFirst().id(), request).firstOrThrow().body();
+      String body =
+          reports.askOne(reports.brokers().getFirst().id(), request).firstOrThrow().body();
       return body.replaceAll(".*\"guid\":\"([^\"]+)\".*", "$1");
     }
   }

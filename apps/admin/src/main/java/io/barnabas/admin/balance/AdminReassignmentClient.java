@@ -26,8 +26,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Sends the requests for partition reassignments through Kafka's admin client. @param admin the
- * admin client, which the caller closes
+ * Sends the requests for partition reassignments through Kafka's admin client.
+ *
+ * @param admin the admin client, which the caller closes
  */
 record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
   @Override

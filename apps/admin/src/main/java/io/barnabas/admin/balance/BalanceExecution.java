@@ -54,7 +54,11 @@ final class BalanceExecution {
 
   private int done;
 
-  /** Prepares an execution. @param progress receives each progress line */
+  /**
+   * Prepares an execution.
+   *
+   * @param progress receives each progress line
+   */
   BalanceExecution(ReassignmentClient cluster, Throttle throttle, Consumer<String> progress) {
     this.cluster = cluster;
     this.throttle = throttle;
@@ -63,12 +67,15 @@ final class BalanceExecution {
 
   /** Returns the replicas that a partition will have once the reassignment completes. */
   static List<Integer> targetReplicas(PartitionReassignment reassignment) {
-    return reassignment.replicas().stream().filter(id -> !reassignment.removingReplicas().contains(id)).toList();
+    return reassignment.replicas().stream()
+        .filter(id -> !reassignment.removingReplicas().contains(id))
+        .toList();
   }
 
   /**
-   * Creates an execution that sends its requests through an admin client. @param bytesPerSecond the
-   * replication throttle of each broker; 0 for no limit
+   * Creates an execution that sends its requests through an admin client.
+   *
+   * @param bytesPerSecond the replication throttle of each broker; 0 for no limit
    */
   static BalanceExecution of(Admin admin, long bytesPerSecond, Consumer<String> progress) {
     ReassignmentClient cluster = new AdminReassignmentClient(admin);

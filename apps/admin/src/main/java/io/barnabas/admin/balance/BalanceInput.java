@@ -31,8 +31,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
  * The brokers, partitions and pending reassignments from which a balancing plan is computed. Any
- * client can read them from the cluster. @param moving the partitions that are being moved, or have
- * a move in the controller's queue
+ * client can read them from the cluster.
+ *
+ * @param moving the partitions that are being moved, or have a move in the controller's queue
  */
 record BalanceInput(
     List<BalancePlan.Broker> brokers,
@@ -62,7 +63,8 @@ record BalanceInput(
             : Map.of();
     Optional<BalancerView> balancer = BalancerView.readAll(reports);
     Map<TopicPartition, PartitionReassignment> moving = new HashMap<>();
-    balancer.ifPresent(view -> view.moves().forEach(move -> moving.put(move.id(), toReassignment(move))));
+    balancer.ifPresent(
+        view -> view.moves().forEach(move -> moving.put(move.id(), toReassignment(move))));
     moving.putAll(Blocking.await(admin.listPartitionReassignments().reassignments()));
 
     List<BalancePlan.Partition> partitions = new ArrayList<>();

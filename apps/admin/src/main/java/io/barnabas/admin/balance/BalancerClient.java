@@ -17,7 +17,9 @@ interface BalancerClient {
 
   /**
    * The state of the balancer and of the watched partitions, both from the same version of the
-   * metadata. @param watched the state of each requested partition; deleted partitions are absent
+   * metadata.
+   *
+   * @param watched the state of each requested partition; deleted partitions are absent
    */
   record PolledState(BalancerView balancer, Map<TopicPartition, Watched> watched) {}
 

@@ -79,7 +79,8 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
         throw new AdminException(hiddenReplicasMessage(id, hidden));
       }
       Blocking.sleep(PAUSE_MS);
-      hidden = assignedReplicaCount(executor.reports(), id) - executor.readBalanceInput().replicasOn(id);
+      hidden =
+          assignedReplicaCount(executor.reports(), id) - executor.readBalanceInput().replicasOn(id);
     }
   }
 
@@ -111,7 +112,8 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
    *
    * @return how many partitions the first plan had
    */
-  static int moveReplicasOff(MoveExecutor executor, BalanceInput input, int id, List<Integer> leaving) {
+  static int moveReplicasOff(
+      MoveExecutor executor, BalanceInput input, int id, List<Integer> leaving) {
     Function<BalanceInput, List<Move>> planner = planner(id, leaving);
     List<Move> moves = planner.apply(input);
     executor

@@ -46,8 +46,9 @@ public final class LeaderElections {
 
   /**
    * The outcome of an unclean election for one partition. No election takes place if the partition
-   * already has a serving leader. @param leader the elected node; empty if none was elected, or no
-   * broker reports which
+   * already has a serving leader.
+   *
+   * @param leader the elected node; empty if none was elected, or no broker reports which
    */
   public record Unclean(
       @Json.Inline TopicPartition id, boolean isElected, @Json.OmitEmpty OptionalInt leader) {}
@@ -64,8 +65,10 @@ public final class LeaderElections {
 
   /**
    * Returns what an unclean election would do now in each partition, sorted by topic and partition,
-   * without electing. @throws RuntimeException if no broker gives a preview, as with Apache Kafka
-   * and earlier releases; see {@link Responses#firstOrThrow}
+   * without electing.
+   *
+   * @throws RuntimeException if no broker gives a preview, as with Apache Kafka and earlier
+   *     releases; see {@link Responses#firstOrThrow}
    */
   public static List<ElectionPreviewReport.Partition> previewUnclean(
       Reports reports, Set<TopicPartition> partitions) {
@@ -83,8 +86,9 @@ public final class LeaderElections {
 
   /**
    * Runs unclean elections, which let replicas outside the ISR lead partitions that have no leader.
-   * @param done receives the outcome of each partition that has a leader afterwards @throws
-   * AdminException at the end, with a line for each partition whose election failed
+   *
+   * @param done receives the outcome of each partition that has a leader afterwards
+   * @throws AdminException at the end, with a line for each partition whose election failed
    */
   public static void electUnclean(
       Admin admin, Reports reports, Set<TopicPartition> partitions, Consumer<Unclean> done) {
@@ -152,7 +156,8 @@ public final class LeaderElections {
    * Describes why each preferred election failed. The preferred leaders are looked up, because the
    * election's response does not name them.
    */
-  private static List<Refusal> describeRefusals(Admin admin, Map<TopicPartition, Throwable> failures) {
+  private static List<Refusal> describeRefusals(
+      Admin admin, Map<TopicPartition, Throwable> failures) {
     List<String> names = failures.keySet().stream().map(TopicPartition::topic).distinct().toList();
     Map<String, KafkaFuture<TopicDescription>> topics =
         admin.describeTopics(names).topicNameValues();
@@ -162,7 +167,9 @@ public final class LeaderElections {
       Refusal plain = new Refusal(id, ErrorMessages.of(reason), OptionalInt.empty());
       refusals.add(
           reason instanceof PreferredLeaderNotAvailableException
-              ? refusalNamingPreferredLeader(id, Objects.requireNonNull(topics.get(id.topic())), running).orElse(plain)
+              ? refusalNamingPreferredLeader(
+                      id, Objects.requireNonNull(topics.get(id.topic())), running)
+                  .orElse(plain)
               : plain);
     });
     return refusals;

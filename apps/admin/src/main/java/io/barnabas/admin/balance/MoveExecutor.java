@@ -17,9 +17,11 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Executes the replica moves that an operator requests: through the active controller's queue, or
- * from this process if the cluster has no balancer. @param bytesPerSecond the replication throttle
- * of each broker; 0 for no limit @param atOnce how many partitions move at a time @param progress
- * receives each progress line
+ * from this process if the cluster has no balancer.
+ *
+ * @param bytesPerSecond the replication throttle of each broker; 0 for no limit
+ * @param atOnce how many partitions move at a time
+ * @param progress receives each progress line
  */
 public record MoveExecutor(
     Admin admin, Reports reports, long bytesPerSecond, int atOnce, Consumer<String> progress) {
@@ -27,9 +29,10 @@ public record MoveExecutor(
   public static final int AT_ONCE = 10;
 
   /**
-   * The replica moves that one command requests, in a form that can be planned again. @param
-   * planner computes the remaining moves from the cluster's current state @param concerns selects
-   * the moves under way that the command waits for
+   * The replica moves that one command requests, in a form that can be planned again.
+   *
+   * @param planner computes the remaining moves from the cluster's current state
+   * @param concerns selects the moves under way that the command waits for
    */
   record Task(
       Cause cause,

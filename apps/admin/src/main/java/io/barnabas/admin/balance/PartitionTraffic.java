@@ -33,8 +33,9 @@ final class PartitionTraffic {
 
   /**
    * Returns the estimated bytes per second of each partition that has traffic. Returns an empty map
-   * if a running broker reports no rates, because that broker would appear idle. @param led the
-   * partitions that have a leader
+   * if a running broker reports no rates, because that broker would appear idle.
+   *
+   * @param led the partitions that have a leader
    */
   static Map<TopicPartition, Long> read(
       Admin admin, Reports reports, List<Integer> running, Collection<TopicPartition> led) {

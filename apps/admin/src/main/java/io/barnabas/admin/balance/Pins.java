@@ -50,8 +50,9 @@ public record Pins(Admin admin, Reports reports) {
   }
 
   /**
-   * Pins the selected partitions to their current brokers, or unpins them. @return the pins that
-   * were added or removed
+   * Pins the selected partitions to their current brokers, or unpins them.
+   *
+   * @return the pins that were added or removed
    */
   public List<Pin> change(BalancerRequest.Pins request) {
     List<Pin> before = selected(request);

@@ -65,8 +65,10 @@ final class QueuedExecution {
 
   /**
    * Queues the moves at the controller and blocks until they have completed. Plans again if the
-   * controller has dropped some. @throws AdminException if the balancer is paused or stays stalled,
-   * or an operator has cancelled a move
+   * controller has dropped some.
+   *
+   * @throws AdminException if the balancer is paused or stays stalled, or an operator has cancelled
+   *     a move
    */
   void run(Task task, Round first, Supplier<Round> planAgain) {
     Round round = first;
@@ -127,7 +129,8 @@ final class QueuedExecution {
           awaited.keySet().stream().limit(BalancerQuery.MAX_WATCHED).toList();
       PolledState look = pollUntilResponse(next);
       for (TopicPartition id : next) {
-        updateMoveState(id, Optional.ofNullable(look.watched().get(id)), looks <= METADATA_LAG_POLLS);
+        updateMoveState(
+            id, Optional.ofNullable(look.watched().get(id)), looks <= METADATA_LAG_POLLS);
       }
       if (next.stream().anyMatch(awaited::containsKey)) {
         requireProgress(look.balancer());

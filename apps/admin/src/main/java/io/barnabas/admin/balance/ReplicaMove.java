@@ -33,8 +33,9 @@ public sealed interface ReplicaMove {
       implements ReplicaMove {}
 
   /**
-   * A move of a replica to another data directory of the same broker. @param lag the number of
-   * records that the new copy still lacks
+   * A move of a replica to another data directory of the same broker.
+   *
+   * @param lag the number of records that the new copy still lacks
    */
   record ToDisk(@Json.Inline TopicPartition id, int node, String directory, long lag)
       implements ReplicaMove {}

@@ -38,7 +38,8 @@ public record ReplicationChange(String topic, int replicas, int changedPartition
       throw new AdminException("There is no topic %s.".formatted(name));
     }
     Function<BalanceInput, List<Move>> planner =
-        now -> new ReplicaPlan(now.brokers(), now.partitions()).movesToReplicationFactor(name, count);
+        now ->
+            new ReplicaPlan(now.brokers(), now.partitions()).movesToReplicationFactor(name, count);
     List<Move> moves = planner.apply(input);
     executor.run(
         new MoveExecutor.Task(

@@ -30,8 +30,9 @@ final class Throttle {
   private final Set<String> topics = new TreeSet<>();
 
   /**
-   * Creates a throttle without setting anything in the cluster yet. @param bytesPerSecond the limit
-   * for each broker; 0 for no limit
+   * Creates a throttle without setting anything in the cluster yet.
+   *
+   * @param bytesPerSecond the limit for each broker; 0 for no limit
    */
   Throttle(ReassignmentClient cluster, long bytesPerSecond) {
     this.cluster = cluster;
@@ -39,8 +40,10 @@ final class Throttle {
   }
 
   /**
-   * The brokers that take part in copying a partition. @param senders the brokers that already have
-   * a replica @param receivers the brokers that get a new replica
+   * The brokers that take part in copying a partition.
+   *
+   * @param senders the brokers that already have a replica
+   * @param receivers the brokers that get a new replica
    */
   record Copying(TopicPartition id, List<Integer> senders, List<Integer> receivers) {
     Copying {

@@ -16,10 +16,12 @@ import org.apache.kafka.common.GroupType;
 
 /**
  * A preview of what deleting a group would lose, limited to the topics that the user may describe.
- * @param topics the topics in which the group has committed offsets @param partitions the number of
- * partitions with a committed offset @param pendingDeadLetters a share group's dead letters that
- * are not written yet, and never will be @param state a hash of the committed offsets, by which the
- * confirmation detects changes
+ *
+ * @param topics the topics in which the group has committed offsets
+ * @param partitions the number of partitions with a committed offset
+ * @param pendingDeadLetters a share group's dead letters that are not written yet, and never will
+ *     be
+ * @param state a hash of the committed offsets, by which the confirmation detects changes
  */
 public record GroupDeletion(
     String group,
@@ -30,8 +32,9 @@ public record GroupDeletion(
     long pendingDeadLetters,
     String state) {
   /**
-   * Previews the deletion of a group, without deleting anything. @throws AdminException if the
-   * group is missing, or has members
+   * Previews the deletion of a group, without deleting anything.
+   *
+   * @throws AdminException if the group is missing, or has members
    */
   public static GroupDeletion plan(Admin admin, NodeClient client, Reports reports, String name) {
     GroupView group = GroupView.read(admin, client, reports, name);
@@ -56,8 +59,10 @@ public record GroupDeletion(
   }
 
   /**
-   * Deletes a group whose deletion was previewed. @throws AdminException if the group is missing or
-   * has members, or its offsets have changed since the preview
+   * Deletes a group whose deletion was previewed.
+   *
+   * @throws AdminException if the group is missing or has members, or its offsets have changed
+   *     since the preview
    */
   public static void confirm(
       Admin admin, NodeClient client, Reports reports, String name, String state) {

@@ -27,9 +27,10 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class LossAcceptance {
   /**
-   * The result of accepting record losses. @param unlisted the number of accepted losses beyond
-   * those listed @param missing the nodes that did not confirm, and may still report a loss in
-   * these partitions
+   * The result of accepting record losses.
+   *
+   * @param unlisted the number of accepted losses beyond those listed
+   * @param missing the nodes that did not confirm, and may still report a loss in these partitions
    */
   public record Outcome(
       List<RecordLosses.OnNode> accepted, long unlisted, List<MissingNode> missing) {}
@@ -46,8 +47,9 @@ public final class LossAcceptance {
   }
 
   /**
-   * Asks the brokers for their record losses in these partitions, and changes nothing. @throws
-   * RuntimeException if no broker reports its losses; see {@link Responses#firstOrThrow}
+   * Asks the brokers for their record losses in these partitions, and changes nothing.
+   *
+   * @throws RuntimeException if no broker reports its losses; see {@link Responses#firstOrThrow}
    */
   public static LossAcceptance preview(Reports reports, Collection<TopicPartition> partitions) {
     LossAcceptance acceptance = new LossAcceptance(reports);

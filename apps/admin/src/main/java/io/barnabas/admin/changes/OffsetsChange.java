@@ -1,6 +1,5 @@
 package io.barnabas.admin.changes;
 
-import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.groups.GroupReset;
 import io.barnabas.admin.topics.LedPartitions;
@@ -20,9 +19,12 @@ import org.apache.kafka.common.Uuid;
 /** A reset of a group's offsets. */
 public record OffsetsChange(String group, List<Move> partitions) {
   /**
-   * The old and the new committed offset in one partition. @param then the offset after the reset
+   * The old and the new committed offset in one partition.
+   *
+   * @param then the offset after the reset
    * @param skipped how many offsets the group will never read. Without a committed offset, they
-   * count from the log start offset @param repeated how many offsets the group will read again
+   *     count from the log start offset
+   * @param repeated how many offsets the group will read again
    */
   public record Move(
       String topic,
@@ -77,8 +79,10 @@ public record OffsetsChange(String group, List<Move> partitions) {
   }
 
   /**
-   * Commits the previewed offsets. @throws AdminException if a topic was recreated, or the group
-   * has members, or its offsets have changed since the preview
+   * Commits the previewed offsets.
+   *
+   * @throws AdminException if a topic was recreated, or the group has members, or its offsets have
+   *     changed since the preview
    */
   public void confirm(Admin admin) {
     if (partitions.isEmpty() || partitions.stream().anyMatch(move -> move.then() < 0)) {

@@ -26,10 +26,13 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * A redrive of dead letters, divided into steps that each fit the time and heap of one request to
- * the console. @param topicId the ID of the dead letter topic @param ranges the offsets still to
- * send: after a preview all that it counted, and after a step those that it had no time for @param
- * uncounted the number of offsets of the dead letter topic that a preview had no time for @param
- * redrive what the preview has counted, or the step has sent
+ * the console.
+ *
+ * @param topicId the ID of the dead letter topic
+ * @param ranges the offsets still to send: after a preview all that it counted, and after a step
+ *     those that it had no time for
+ * @param uncounted the number of offsets of the dead letter topic that a preview had no time for
+ * @param redrive what the preview has counted, or the step has sent
  */
 public record QueueRedrive(
     String group,
@@ -54,8 +57,10 @@ public record QueueRedrive(
   private static final String LIMIT_MS = "10000";
 
   /**
-   * The clients, memory and time that one step of a redrive may use. @param properties the
-   * producer's configuration @param isOver whether the step's time is up
+   * The clients, memory and time that one step of a redrive may use.
+   *
+   * @param properties the producer's configuration
+   * @param isOver whether the step's time is up
    */
   public record StepResources(
       Admin admin, Properties properties, long memoryBytes, BooleanSupplier isOver) {
@@ -65,9 +70,10 @@ public record QueueRedrive(
   }
 
   /**
-   * Previews a redrive by counting the dead letters, without sending any. @param compacted whether
-   * records may go to compacted topics @param trusted source topics whose dead letters are sent
-   * even if they could be forged
+   * Previews a redrive by counting the dead letters, without sending any.
+   *
+   * @param compacted whether records may go to compacted topics
+   * @param trusted source topics whose dead letters are sent even if they could be forged
    */
   public static QueueRedrive plan(
       StepResources means, String group, boolean compacted, List<String> trusted) {
@@ -79,8 +85,10 @@ public record QueueRedrive(
 
   /**
    * Sends the dead letters in the ranges that a preview or the previous step returned, until the
-   * time is up. @throws AdminException if another redrive has run meanwhile, or the dead letter
-   * topic's ID has changed
+   * time is up.
+   *
+   * @throws AdminException if another redrive has run meanwhile, or the dead letter topic's ID has
+   *     changed
    */
   public static QueueRedrive confirm(
       StepResources means,

@@ -13,9 +13,11 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The settings by which a topic deletes records. @param maxAgeMs the retention time; {@link
- * #UNLIMITED} if there is none or the cleanup policy does not delete @param maxBytes the retention
- * size of each partition, unlimited in the same cases
+ * The settings by which a topic deletes records.
+ *
+ * @param maxAgeMs the retention time; {@link #UNLIMITED} if there is none or the cleanup policy
+ *     does not delete
+ * @param maxBytes the retention size of each partition, unlimited in the same cases
  */
 record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiered) {
   private static final long UNLIMITED = Long.MAX_VALUE;
@@ -61,7 +63,8 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
     if (maxBytes < before.maxBytes) {
       losses.add(
           "The oldest records of each partition are deleted down to %s, in whole segments%s."
-              .formatted(Amounts.bytes(maxBytes), describeExcessBytes(content.bytes(admin, reports))));
+              .formatted(
+                  Amounts.bytes(maxBytes), describeExcessBytes(content.bytes(admin, reports))));
     }
     if (endsTiering) {
       losses.add(

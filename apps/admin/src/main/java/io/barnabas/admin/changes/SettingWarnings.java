@@ -19,8 +19,9 @@ public final class SettingWarnings {
 
   /**
    * Returns a warning for each value that is valid but would stop writes or put records at risk.
-   * @param written values that the cluster has validated, as the user wrote them @param replicas
-   * the smallest number of replicas among the topic's partitions
+   *
+   * @param written values that the cluster has validated, as the user wrote them
+   * @param replicas the smallest number of replicas among the topic's partitions
    */
   public static List<String> of(Map<String, String> written, int replicas) {
     List<String> warnings = new ArrayList<>(ResourceSettings.retentionWarnings(written));

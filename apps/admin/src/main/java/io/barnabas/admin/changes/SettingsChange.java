@@ -33,6 +33,7 @@ public record SettingsChange(
 
   /**
    * Previews a change of a topic's settings: the cluster validates it, but nothing is changed.
+   *
    * @param set the new values as the user wrote them, such as 7d
    */
   public static SettingsChange plan(

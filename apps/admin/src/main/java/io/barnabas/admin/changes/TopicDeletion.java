@@ -31,13 +31,16 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * A preview of what deleting a topic would lose. @param offsets an upper bound on the number of
- * records @param unknownPartitions the number of partitions without a leader, which the offsets
- * leave out @param bytes the size of one replica of each partition, with its part in the object
- * store; empty without Describe on the cluster, or if that part is not known @param groups the
- * first of the visible groups that have committed offsets for the topic or are assigned to it
- * @param groupCount the number of all such groups @param mayHaveMoreGroups whether a coordinator
- * did not respond
+ * A preview of what deleting a topic would lose.
+ *
+ * @param offsets an upper bound on the number of records
+ * @param unknownPartitions the number of partitions without a leader, which the offsets leave out
+ * @param bytes the size of one replica of each partition, with its part in the object store; empty
+ *     without Describe on the cluster, or if that part is not known
+ * @param groups the first of the visible groups that have committed offsets for the topic or are
+ *     assigned to it
+ * @param groupCount the number of all such groups
+ * @param mayHaveMoreGroups whether a coordinator did not respond
  */
 public record TopicDeletion(
     String topic,
@@ -57,8 +60,9 @@ public record TopicDeletion(
   private static final int GROUPS_AT_ONCE = 100;
 
   /**
-   * Previews the deletion of a topic, without deleting anything. @throws AdminException if the
-   * topic is missing or internal
+   * Previews the deletion of a topic, without deleting anything.
+   *
+   * @throws AdminException if the topic is missing or internal
    */
   public static TopicDeletion plan(Admin admin, Reports reports, String name) {
     TopicDescription topic = describeDeletableTopic(admin, name);
@@ -162,7 +166,9 @@ public record TopicDeletion(
 
   /**
    * Deletes the previewed topic by its ID, so that a newer topic with the same name is never
-   * deleted. @throws AdminException if the topic is missing, internal or recreated
+   * deleted.
+   *
+   * @throws AdminException if the topic is missing, internal or recreated
    */
   public static void confirm(Admin admin, String name, Uuid id) {
     Topics.requireSame(describeDeletableTopic(admin, name), id);

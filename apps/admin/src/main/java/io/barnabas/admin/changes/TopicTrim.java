@@ -16,8 +16,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * A preview of deleting the oldest records of a topic. @param offsets an upper bound on the number
- * of records that are deleted
+ * A preview of deleting the oldest records of a topic.
+ *
+ * @param offsets an upper bound on the number of records that are deleted
  */
 public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partitions) {
   /**
@@ -27,9 +28,10 @@ public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partition
   public record Cut(int partition, long start, long then, long end) {}
 
   /**
-   * Previews the deletion of the records before a position, without deleting anything. @param
-   * partitions empty for all @throws AdminException if the topic is missing, internal or only
-   * compacted
+   * Previews the deletion of the records before a position, without deleting anything.
+   *
+   * @param partitions empty for all
+   * @throws AdminException if the topic is missing, internal or only compacted
    */
   public static TopicTrim plan(
       Admin admin, String name, List<Integer> partitions, LogPosition before) {
@@ -48,8 +50,9 @@ public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partition
 
   /**
    * Deletes the records before the previewed offsets, so that records which have arrived since the
-   * preview are kept. @throws AdminException if the topic is missing, internal, only compacted or
-   * recreated
+   * preview are kept.
+   *
+   * @throws AdminException if the topic is missing, internal, only compacted or recreated
    */
   public static void confirm(Admin admin, String name, Uuid id, List<Cut> cuts) {
     // To a broker, the offset -1 means all records.

@@ -40,8 +40,9 @@ public final class AdminClients {
 
   /**
    * Creates an admin client whose calls fail with a TLS or SASL error only if no other broker is
-   * left to try. @param onFailedHandshake is called on the client's thread, each time a handshake
-   * fails
+   * left to try.
+   *
+   * @param onFailedHandshake is called on the client's thread, each time a handshake fails
    */
   public static Admin create(
       Properties properties, BiConsumer<Node, AuthenticationException> onFailedHandshake) {

@@ -3,9 +3,11 @@ package io.barnabas.admin.client;
 import java.util.OptionalLong;
 
 /**
- * A node that was queried but returned no report, with the reason. @param error Kafka's name for
- * the error of a refusal; otherwise an empty string @param message one sentence, which names the
- * node @param lastHeardMs when the node last responded to this client, in epoch milliseconds
+ * A node that was queried but returned no report, with the reason.
+ *
+ * @param error Kafka's name for the error of a refusal; otherwise an empty string
+ * @param message one sentence, which names the node
+ * @param lastHeardMs when the node last responded to this client, in epoch milliseconds
  */
 public record MissingNode(
     int node, Reason reason, String error, String message, OptionalLong lastHeardMs) {

@@ -63,9 +63,11 @@ public final class NodeClient implements Closeable {
   private long waitedNanos;
 
   /**
-   * Creates a client, which connects on first use. @param properties the configuration of an admin
-   * client @param asksForVersions whether the client first sends ApiVersions; if not, the node must
-   * support the newest version of each request
+   * Creates a client, which connects on first use.
+   *
+   * @param properties the configuration of an admin client
+   * @param asksForVersions whether the client first sends ApiVersions; if not, the node must
+   *     support the newest version of each request
    */
   public NodeClient(Properties properties, boolean asksForVersions) {
     this(properties, asksForVersions, Integer.MAX_VALUE);
@@ -108,9 +110,10 @@ public final class NodeClient implements Closeable {
 
   /**
    * Connects to several nodes in parallel. A node that has sent a byte is known to run, and gets
-   * five seconds for its handshake and authentication. @param silenceLimitMs how long to wait for a
-   * node's first byte @return the nodes that are ready for a request; for the others see {@link
-   * #failedHandshake}
+   * five seconds for its handshake and authentication.
+   *
+   * @param silenceLimitMs how long to wait for a node's first byte
+   * @return the nodes that are ready for a request; for the others see {@link #failedHandshake}
    */
   public List<Node> connect(Collection<Node> nodes, int silenceLimitMs) {
     List<Node> ready = new ArrayList<>();
@@ -124,7 +127,8 @@ public final class NodeClient implements Closeable {
         } else if (client.ready(node, time.milliseconds())) {
           pending.remove(node);
           ready.add(node);
-        } else if (waitedMs() - beganMs >= (hasReceivedBytesFrom(node) ? REQUEST_LIMIT_MS : silenceLimitMs)) {
+        } else if (waitedMs() - beganMs
+            >= (hasReceivedBytesFrom(node) ? REQUEST_LIMIT_MS : silenceLimitMs)) {
           pending.remove(node);
           late.add(node.idString());
           disconnect(Set.of(node.idString()));
@@ -194,10 +198,12 @@ public final class NodeClient implements Closeable {
   }
 
   /**
-   * Sends a request to one node, and waits for the response. @param limitMs how long the node may
-   * take to connect and to respond @throws SocketTimeoutException if the node does not respond in
-   * time @throws IOException if the connection fails @throws RuntimeException if the node does not
-   * support the request, or the authentication fails
+   * Sends a request to one node, and waits for the response.
+   *
+   * @param limitMs how long the node may take to connect and to respond
+   * @throws SocketTimeoutException if the node does not respond in time
+   * @throws IOException if the connection fails
+   * @throws RuntimeException if the node does not support the request, or the authentication fails
    */
   public AbstractResponse ask(Node node, AbstractRequest.Builder<?> request, int limitMs)
       throws IOException {
@@ -215,7 +221,9 @@ public final class NodeClient implements Closeable {
 
   /**
    * Sends a request to several nodes in parallel, and waits up to {@code limitMs} for the
-   * responses. @return the responses that came in time, by node id
+   * responses.
+   *
+   * @return the responses that came in time, by node id
    */
   public Map<Integer, AbstractResponse> askAll(
       Collection<Node> nodes, Supplier<AbstractRequest.Builder<?>> request, int limitMs) {

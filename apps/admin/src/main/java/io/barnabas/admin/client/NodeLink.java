@@ -62,9 +62,11 @@ final class NodeLink implements AutoCloseable {
 
   /**
    * Sends a request and waits for the response. The request may be sent twice, so it must be
-   * idempotent. @param silenceLimitMs how long to wait for the node's first reaction @return empty
-   * if the node does not respond @throws ApiException if the node does not support the request, or
-   * the authentication fails
+   * idempotent.
+   *
+   * @param silenceLimitMs how long to wait for the node's first reaction
+   * @return empty if the node does not respond
+   * @throws ApiException if the node does not support the request, or the authentication fails
    */
   Optional<AbstractResponse> send(AbstractRequest.Builder<?> request, int silenceLimitMs) {
     return send(request, silenceLimitMs, RESPONSE_LIMIT_MS);

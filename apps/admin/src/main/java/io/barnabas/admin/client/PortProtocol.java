@@ -69,9 +69,11 @@ public enum PortProtocol {
   }
 
   /**
-   * Connects to an address, and finds out which kind of server listens there. @param speaksTls
-   * whether the clients use TLS; then this method only checks that the port is open @throws
-   * IOException if there is no connection to the port
+   * Connects to an address, and finds out which kind of server listens there.
+   *
+   * @param speaksTls whether the clients use TLS; then this method only checks that the port is
+   *     open
+   * @throws IOException if there is no connection to the port
    */
   public static PortProtocol probe(InetSocketAddress address, int connectLimitMs, boolean speaksTls)
       throws IOException {

@@ -172,7 +172,9 @@ public final class Reports implements AutoCloseable {
 
   /**
    * Sends an idempotent request of Kafka's own protocol to a broker that has just responded to a
-   * query. @return empty if the response takes longer than the limit
+   * query.
+   *
+   * @return empty if the response takes longer than the limit
    */
   public Optional<AbstractResponse> request(
       int node, AbstractRequest.Builder<?> request, int limitMs) {

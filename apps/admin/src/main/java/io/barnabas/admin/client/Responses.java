@@ -44,8 +44,10 @@ public record Responses<R>(SortedMap<Integer, R> byNode, List<MissingNode> missi
   }
 
   /**
-   * Returns the report of the node with the lowest ID. @throws ApiException if there is no report,
-   * and a node has refused @throws AdminException if there is no report for other reasons
+   * Returns the report of the node with the lowest ID.
+   *
+   * @throws ApiException if there is no report, and a node has refused
+   * @throws AdminException if there is no report for other reasons
    */
   public R firstOrThrow() {
     return first().orElseThrow(this::failure);
@@ -53,7 +55,9 @@ public record Responses<R>(SortedMap<Integer, R> byNode, List<MissingNode> missi
 
   /**
    * Returns the node and the report for which the measure, such as the metadata version, is
-   * highest. @throws RuntimeException if there is no report; see {@link #firstOrThrow}
+   * highest.
+   *
+   * @throws RuntimeException if there is no report; see {@link #firstOrThrow}
    */
   public Map.Entry<Integer, R> highest(ToLongFunction<R> measure) {
     return byNode.entrySet().stream()

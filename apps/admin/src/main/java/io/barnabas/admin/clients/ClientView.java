@@ -20,9 +20,12 @@ import java.util.stream.Stream;
 
 /**
  * The activity of one client, merged from the reports of all nodes. {@link ClientReport} describes
- * the components. @param nodes the nodes that have seen the client @param produced by topic @param
- * fetched by topic. A partition appears once for each node that it was fetched from @param refusals
- * the newest first
+ * the components.
+ *
+ * @param nodes the nodes that have seen the client
+ * @param produced by topic
+ * @param fetched by topic. A partition appears once for each node that it was fetched from
+ * @param refusals the newest first
  */
 public record ClientView(
     ClientKey key,
@@ -39,7 +42,11 @@ public record ClientView(
     List<NodeTimes> times,
     boolean isIncomplete) {
 
-  /** The latencies of a client's requests of one API on one node. @param api Produce or Fetch */
+  /**
+   * The latencies of a client's requests of one API on one node.
+   *
+   * @param api Produce or Fetch
+   */
   public record NodeTimes(int node, String api, RequestTimes times) {}
 
   static ClientView of(ClientKey key, SortedMap<Integer, ClientReport> byNode) {

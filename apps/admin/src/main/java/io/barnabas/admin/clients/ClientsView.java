@@ -45,8 +45,9 @@ public record ClientsView(
   }
 
   /**
-   * Merges the nodes' reports into one list of clients, the busiest first. @param limit the maximum
-   * number of clients
+   * Merges the nodes' reports into one list of clients, the busiest first.
+   *
+   * @param limit the maximum number of clients
    */
   public static ClientsView of(Responses<ClientsReport> responses, int limit) {
     Map<ClientKey, SortedMap<Integer, ClientReport>> byClient = new LinkedHashMap<>();

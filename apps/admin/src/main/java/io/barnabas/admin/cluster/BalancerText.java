@@ -32,7 +32,8 @@ public final class BalancerText {
     stall(view).ifPresent(it -> lines.add(describeStall(it) + " " + sentence(remedy(it))));
     view.waiting()
         .ifPresent(wait ->
-            lines.add(describeWait(view, wait) + remedy(wait).map(it -> " " + sentence(it)).orElse("")));
+            lines.add(
+                describeWait(view, wait) + remedy(wait).map(it -> " " + sentence(it)).orElse("")));
     describeVoterReplacement(view).ifPresent(lines::add);
     view.maintenance().forEach(each -> lines.add(describeMaintenance(each)));
     return lines;

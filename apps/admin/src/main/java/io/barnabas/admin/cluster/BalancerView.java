@@ -22,10 +22,11 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The state of the balancer and the progress of its moves; see also {@link BalancerReport.State}.
- * @param leftBytes what the running and the queued moves have still to copy @param leftMs the
- * remaining time at the present rate; empty if nothing is being copied @param selected the number
- * of moves that the query selects, on all pages @param moves the running moves first, then the
- * queued ones in queue order
+ *
+ * @param leftBytes what the running and the queued moves have still to copy
+ * @param leftMs the remaining time at the present rate; empty if nothing is being copied
+ * @param selected the number of moves that the query selects, on all pages
+ * @param moves the running moves first, then the queued ones in queue order
  */
 public record BalancerView(
     long timeMs,
@@ -71,9 +72,11 @@ public record BalancerView(
   }
 
   /**
-   * Reads the balancer's state and one page of its moves from all brokers. @return empty if the
-   * cluster has no balancer, as before an upgrade or with Apache Kafka @throws RuntimeException if
-   * no broker responds or all refuse; see {@link Responses#firstOrThrow}
+   * Reads the balancer's state and one page of its moves from all brokers.
+   *
+   * @return empty if the cluster has no balancer, as before an upgrade or with Apache Kafka
+   * @throws RuntimeException if no broker responds or all refuse; see {@link
+   *     Responses#firstOrThrow}
    */
   public static Optional<BalancerView> read(Reports reports, BalancerQuery query) {
     Responses<BalancerReport> responses = reports.askAll(query);
@@ -97,7 +100,8 @@ public record BalancerView(
       view.moves().forEach(move -> all.put(move.id(), move));
       from += view.moves().size();
       if (view.moves().isEmpty() || from >= view.selected()) {
-        return Optional.of(view.withAbsencesAndMoves(view.absent(), all.size(), List.copyOf(all.values())));
+        return Optional.of(
+            view.withAbsencesAndMoves(view.absent(), all.size(), List.copyOf(all.values())));
       }
       page = read(reports, BalancerQuery.page(from, BalancerQuery.MAX_LIMIT));
     }

@@ -10,7 +10,9 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
 /**
  * A summary of one broker's data directories, with the paths of those that are failed, full or
- * hung. @param bytes the size of all the broker's replicas
+ * hung.
+ *
+ * @param bytes the size of all the broker's replicas
  */
 public record BrokerDisks(long bytes, List<String> failed, List<String> full, List<String> hung) {
   /**

@@ -229,7 +229,8 @@ public final class ClusterAdvice {
         withoutResponse(view).filter(member -> !view.quorum().isSilent(member.id())).toList();
     return Stream.concat(
             Stream.concat(Stream.of(finding), aboutHandshakes(view).stream()),
-            silentNodeFindings(frozen, "See the log output there, and restart a node that hangs.").stream())
+            silentNodeFindings(frozen, "See the log output there, and restart a node that hangs.")
+                .stream())
         .toList();
   }
 
@@ -267,7 +268,8 @@ public final class ClusterAdvice {
   }
 
   /** One finding for each node, all with the same step. */
-  private static List<Finding> findingPerNode(List<Integer> nodes, Cause cause, String what, String step) {
+  private static List<Finding> findingPerNode(
+      List<Integer> nodes, Cause cause, String what, String step) {
     return nodes.stream()
         .map(id -> Finding.of(cause, what.formatted(id)).step(step).onNode(OptionalInt.of(id)))
         .toList();
@@ -276,7 +278,11 @@ public final class ClusterAdvice {
   private static String describeReplicaReplacements(ClusterView view, List<Member> fenced) {
     return fenced.stream()
         .limit(MAX_NAMED)
-        .flatMap(it -> view.balancer().flatMap(its -> BalancerText.describeReplicaReplacement(its, it.id())).stream())
+        .flatMap(it ->
+            view
+                .balancer()
+                .flatMap(its -> BalancerText.describeReplicaReplacement(its, it.id()))
+                .stream())
         .map(sentence -> " " + sentence)
         .collect(Collectors.joining());
   }

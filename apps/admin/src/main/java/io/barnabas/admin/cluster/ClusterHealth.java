@@ -10,9 +10,10 @@ import java.util.OptionalLong;
 
 /**
  * The result of {@code cluster status}: the health of a cluster and advice on it, as one node
- * reports it. A starting node reports only its quorum. @param view the details; empty if the node
- * is starting @param backupAgeMs the time since a running node last wrote a backup to the object
- * store
+ * reports it. A starting node reports only its quorum.
+ *
+ * @param view the details; empty if the node is starting
+ * @param backupAgeMs the time since a running node last wrote a backup to the object store
  */
 public record ClusterHealth(
     @Json.Ignore QuorumView quorumView,

@@ -60,17 +60,21 @@ public record ClusterOverview(
           EventKind.BROKER_SHUTTING_DOWN);
 
   /**
-   * The state of the controller quorum. @param voters empty if the state is unknown @param message
-   * why there is no active controller; may be empty
+   * The state of the controller quorum.
+   *
+   * @param voters empty if the state is unknown
+   * @param message why there is no active controller; may be empty
    */
   public record Quorum(
       QuorumView.State state, OptionalInt epoch, List<Integer> voters, String message) {}
 
   /**
    * One broker or voter in the overview. Only a broker that has reported has a start time, rates
-   * and disks. @param metadataLag how many entries of the metadata log the node lacks @param
-   * lastHeardMs when a broker without a report last responded to this client @param lastEvent when
-   * and why a fenced broker was fenced
+   * and disks.
+   *
+   * @param metadataLag how many entries of the metadata log the node lacks
+   * @param lastHeardMs when a broker without a report last responded to this client
+   * @param lastEvent when and why a fenced broker was fenced
    */
   public record NodeView(
       int node,
@@ -136,8 +140,9 @@ public record ClusterOverview(
   }
 
   /**
-   * Builds the overview from the reports of all brokers. @throws RuntimeException if no broker
-   * reports; see {@link Responses#firstOrThrow}
+   * Builds the overview from the reports of all brokers.
+   *
+   * @throws RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static ClusterOverview read(Reports reports) {
     Responses<NodeReport> responses = reports.askAll(new NodeQuery());

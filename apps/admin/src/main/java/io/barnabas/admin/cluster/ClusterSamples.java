@@ -20,7 +20,9 @@ public record ClusterSamples(List<NodeSamples> nodes, List<MissingNode> missing)
   public record NodeSamples(int node, int intervalMs, List<SamplesReport.Sample> samples) {}
 
   /**
-   * Reads the metric samples of all brokers. @param afterMs leaves out the samples up to this time
+   * Reads the metric samples of all brokers.
+   *
+   * @param afterMs leaves out the samples up to this time
    * @throws RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static ClusterSamples read(Reports reports, long afterMs) {

@@ -23,13 +23,16 @@ import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /**
- * The state of a cluster, as one of its nodes reports it. @param reassigning how many partitions
- * are being reassigned; empty if no active controller has responded @param copying how many
- * partitions have only new replicas outside their ISR @param losses the record losses that no
- * operator has accepted @param unsupportedSchemaRecords how many records of {@code _schemas} are
- * not served in full. They do not make the cluster unhealthy, because a mirror's copy cannot be
- * changed @param late the brokers that did not report all of their state in time @param
- * failedHandshakes by broker, why TLS or the authentication with it failed
+ * The state of a cluster, as one of its nodes reports it.
+ *
+ * @param reassigning how many partitions are being reassigned; empty if no active controller has
+ *     responded
+ * @param copying how many partitions have only new replicas outside their ISR
+ * @param losses the record losses that no operator has accepted
+ * @param unsupportedSchemaRecords how many records of {@code _schemas} are not served in full. They
+ *     do not make the cluster unhealthy, because a mirror's copy cannot be changed
+ * @param late the brokers that did not report all of their state in time
+ * @param failedHandshakes by broker, why TLS or the authentication with it failed
  */
 public record ClusterView(
     String clusterId,
@@ -80,9 +83,11 @@ public record ClusterView(
   }
 
   /**
-   * One broker or voter of the cluster. @param address where clients reach the node, as host:port;
-   * "-" if it is not a broker @param disks empty if the node does not respond @param lag how many
-   * entries of the metadata log the node lacks; empty if that is unknown
+   * One broker or voter of the cluster.
+   *
+   * @param address where clients reach the node, as host:port; "-" if it is not a broker
+   * @param disks empty if the node does not respond
+   * @param lag how many entries of the metadata log the node lacks; empty if that is unknown
    */
   public record Member(
       int id,

@@ -14,8 +14,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 
 /**
- * One data directory of one broker. @param state "ok", or the error. Programs treat any other state
- * as a failure, so a full or cordoned directory is "ok" @param bytes the size of all its replicas
+ * One data directory of one broker.
+ *
+ * @param state "ok", or the error. Programs treat any other state as a failure, so a full or
+ *     cordoned directory is "ok"
+ * @param bytes the size of all its replicas
  */
 public record LogDirView(
     int node,

@@ -103,8 +103,9 @@ public final class NodeProbe implements Closeable {
   }
 
   /**
-   * Returns the state of the controller quorum, as the probed node reports it. @throws
-   * AdminException if the node has sent nothing by the deadline
+   * Returns the state of the controller quorum, as the probed node reports it.
+   *
+   * @throws AdminException if the node has sent nothing by the deadline
    */
   QuorumView quorum() {
     // On a listener with SASL, a starting node also looks like a broker.
@@ -240,8 +241,9 @@ public final class NodeProbe implements Closeable {
 
   /**
    * Returns the balancer's state and next moves, or empty if the cluster has no balancer or the
-   * node does not report it. @param brokers the brokers that are asked for the progress of running
-   * moves
+   * node does not report it.
+   *
+   * @param brokers the brokers that are asked for the progress of running moves
    */
   Optional<BalancerView> balancer(Collection<Node> brokers) {
     Optional<BalancerView> view = askForBalancer(List.of(node));
@@ -393,7 +395,8 @@ public final class NodeProbe implements Closeable {
             connected, () -> new DescribeLogDirsRequest.Builder(everything), deadline.beginWait())
         .forEach((id, body) -> disks.put(id, BrokerDisks.of((DescribeLogDirsResponse) body)));
     reports(connected.stream().filter(it -> disks.containsKey(it.id())).toList(), new NodeQuery())
-        .forEach((id, report) -> disks.computeIfPresent(id, (_, its) -> its.withHungDirectories(report.disks())));
+        .forEach((id, report) ->
+            disks.computeIfPresent(id, (_, its) -> its.withHungDirectories(report.disks())));
     return disks;
   }
 

@@ -24,12 +24,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /**
- * The state of the controller quorum, as one node reports it. @param sentence the node's
- * explanation of why there is no active controller; may be empty @param epoch the quorum's leader
- * epoch; -1 if there is none @param intended the voters that the nodes' configuration files name
- * @param upgrade the progress of an upgrade, if the node reports it @param tasks the active
- * controller's background tasks, if one of them fails @param conflicting the nodes that have
- * committed metadata which the quorum lacks
+ * The state of the controller quorum, as one node reports it.
+ *
+ * @param sentence the node's explanation of why there is no active controller; may be empty
+ * @param epoch the quorum's leader epoch; -1 if there is none
+ * @param intended the voters that the nodes' configuration files name
+ * @param upgrade the progress of an upgrade, if the node reports it
+ * @param tasks the active controller's background tasks, if one of them fails
+ * @param conflicting the nodes that have committed metadata which the quorum lacks
  */
 public record QuorumView(
     State state,
@@ -66,9 +68,11 @@ public record QuorumView(
   }
 
   /**
-   * A voter or an observer of the quorum. @param address where controllers reach the node, if that
-   * is reported @param end the end offset of the node's metadata log, if that is known @param
-   * isSilent whether the queried node cannot reach it
+   * A voter or an observer of the quorum.
+   *
+   * @param address where controllers reach the node, if that is reported
+   * @param end the end offset of the node's metadata log, if that is known
+   * @param isSilent whether the queried node cannot reach it
    */
   public record Controller(int id, Optional<String> address, OptionalLong end, boolean isSilent) {}
 
@@ -99,8 +103,9 @@ public record QuorumView(
   }
 
   /**
-   * Converts a DescribeQuorum response. @throws AdminException if the ACLs do not let this client
-   * describe the cluster
+   * Converts a DescribeQuorum response.
+   *
+   * @throws AdminException if the ACLs do not let this client describe the cluster
    */
   static QuorumView of(DescribeQuorumResponseData response) {
     if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
@@ -219,7 +224,10 @@ public record QuorumView(
    * metadata that conflicts with the quorum's.
    */
   boolean isComplete() {
-    return nonVotingControllers().isEmpty() && !lacksVoters() && silentVoters().isEmpty() && conflicting.isEmpty();
+    return nonVotingControllers().isEmpty()
+        && !lacksVoters()
+        && silentVoters().isEmpty()
+        && conflicting.isEmpty();
   }
 
   boolean isVoter(int id) {

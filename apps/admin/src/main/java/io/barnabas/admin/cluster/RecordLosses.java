@@ -141,7 +141,8 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
   }
 
   private Optional<String> describeUnshownLosses() {
-    long hidden = unlisted + listed.size() - shownLossesByPartition().stream().mapToLong(List::size).sum();
+    long hidden =
+        unlisted + listed.size() - shownLossesByPartition().stream().mapToLong(List::size).sum();
     return Optional.of(hidden)
         .filter(count -> count > 0)
         .map(count -> Amounts.countIs(count, "further folder") + " set aside for lost records.");

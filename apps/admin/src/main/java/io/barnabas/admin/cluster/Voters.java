@@ -37,7 +37,9 @@ public final class Voters {
   public record Change(int node, boolean isChanged) {}
 
   /**
-   * Makes an observer of the quorum a voter. @throws AdminException if the node is not an observer
+   * Makes an observer of the quorum a voter.
+   *
+   * @throws AdminException if the node is not an observer
    */
   public static Change add(Admin admin, int id) {
     return new Change(id, retryOnTimeout(() -> tryToAdd(admin, id)));
@@ -61,8 +63,9 @@ public final class Voters {
   }
 
   /**
-   * Removes a voter from the quorum. @throws AdminException if the remaining voters would have no
-   * running majority
+   * Removes a voter from the quorum.
+   *
+   * @throws AdminException if the remaining voters would have no running majority
    */
   public static Change remove(Admin admin, int id) {
     return new Change(id, retryOnTimeout(() -> tryToRemove(admin, id)));
@@ -135,10 +138,12 @@ public final class Voters {
 
   /**
    * Returns the silent voters if they would leave the quorum without a running majority after a
-   * removal, and otherwise an empty list. @param heardMs the time of each voter's last fetch; -1
-   * for never
+   * removal, and otherwise an empty list.
+   *
+   * @param heardMs the time of each voter's last fetch; -1 for never
    */
-  static List<Integer> silentVotersBlockingRemoval(int leaving, int leader, Map<Integer, Long> heardMs) {
+  static List<Integer> silentVotersBlockingRemoval(
+      int leaving, int leader, Map<Integer, Long> heardMs) {
     long newestMs = Collections.max(heardMs.values());
     List<Integer> silent =
         heardMs.entrySet().stream()

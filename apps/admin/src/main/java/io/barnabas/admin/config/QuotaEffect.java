@@ -31,8 +31,9 @@ public record QuotaEffect(List<Limit> limits, int total) {
 
   /**
    * The value of one quota for one client, before and after a change. A quota applies on each node,
-   * and an empty value means no limit. @param used the client's rate over all nodes; only for rates
-   * in bytes
+   * and an empty value means no limit.
+   *
+   * @param used the client's rate over all nodes; only for rates in bytes
    */
   public record Limit(
       ClientKey client,

@@ -17,8 +17,10 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quotas of a user, a client ID or an IP address. @param entity the name for each entity type,
- * the user first; null stands for the default entity @param quotas the values by quota name
+ * The quotas of a user, a client ID or an IP address.
+ *
+ * @param entity the name for each entity type, the user first; null stands for the default entity
+ * @param quotas the values by quota name
  */
 public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> quotas) {
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}(\\.[0-9]{1,9})?");

@@ -21,8 +21,9 @@ import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Reads and changes the dynamic settings of a topic, a group, a node or the cluster. @param owner
- * how messages name the resource, such as "node 1"
+ * Reads and changes the dynamic settings of a topic, a group, a node or the cluster.
+ *
+ * @param owner how messages name the resource, such as "node 1"
  */
 public record ResourceSettings(ConfigResource resource, String owner) {
   /** A setting with its value and the value's origin. A sensitive value is hidden. */
@@ -42,8 +43,9 @@ public record ResourceSettings(ConfigResource resource, String owner) {
   }
 
   /**
-   * Returns access to the settings or the log levels of one node. @throws AdminException if the
-   * node is not running, because Kafka's client would wait for it
+   * Returns access to the settings or the log levels of one node.
+   *
+   * @throws AdminException if the node is not running, because Kafka's client would wait for it
    */
   public static ResourceSettings ofNode(Admin admin, ConfigResource.Type type, int id) {
     Brokers.requireRunning(admin, id);
@@ -154,7 +156,9 @@ public record ResourceSettings(ConfigResource resource, String owner) {
 
   /**
    * Returns the settings with their values and origins, including settings that the node does not
-   * list while they are unset. @param unlistedDefaults the defaults of those settings, by name
+   * list while they are unset.
+   *
+   * @param unlistedDefaults the defaults of those settings, by name
    */
   public List<Setting> describe(
       Admin admin, List<String> wanted, boolean onlyOwn, Map<String, String> unlistedDefaults) {

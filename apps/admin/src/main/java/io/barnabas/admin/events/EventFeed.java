@@ -140,7 +140,8 @@ public final class EventFeed {
     all.forEach(each -> each.cursor().forEach((id, at) -> groupCursors.merge(id, at, Math::max)));
     Set<Event> seen = new HashSet<>();
     return new EventList(
-        mergeByTime(all.stream().map(it -> it.events().stream().filter(seen::add).toList()).toList()),
+        mergeByTime(
+            all.stream().map(it -> it.events().stream().filter(seen::add).toList()).toList()),
         all.stream().anyMatch(GroupEventsReport::more),
         Unknown.of(responses.missing()));
   }

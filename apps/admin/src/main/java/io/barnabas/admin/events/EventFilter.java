@@ -9,8 +9,11 @@ import java.util.OptionalLong;
 
 /**
  * Selects events. Naming a topic or a node excludes group events, and naming a group excludes all
- * other events. @param node selects the events that changed this node or its replicas, or that it
- * caused @param sinceMs the earliest time, included @param untilMs the latest time, excluded
+ * other events.
+ *
+ * @param node selects the events that changed this node or its replicas, or that it caused
+ * @param sinceMs the earliest time, included
+ * @param untilMs the latest time, excluded
  */
 public record EventFilter(
     Optional<EventSubject> subject,

@@ -8,11 +8,16 @@ import java.util.stream.Stream;
 
 /**
  * One statement of an explanation: a problem or a note, with its cause and remedies. All texts are
- * whole sentences, and are never markup. @param cause the name of a {@link Cause} @param what the
- * current state @param sinceMs when that state began; empty if unknown @param why the reason; empty
- * if {@code what} says it all @param details a few lines of evidence, such as the largest topics
- * @param steps what to do, best first @param node the node that has the problem, in an explanation
- * of the cluster @param scope whether the operators or the owners of an application have to act
+ * whole sentences, and are never markup.
+ *
+ * @param cause the name of a {@link Cause}
+ * @param what the current state
+ * @param sinceMs when that state began; empty if unknown
+ * @param why the reason; empty if {@code what} says it all
+ * @param details a few lines of evidence, such as the largest topics
+ * @param steps what to do, best first
+ * @param node the node that has the problem, in an explanation of the cluster
+ * @param scope whether the operators or the owners of an application have to act
  */
 public record Finding(
     String cause,

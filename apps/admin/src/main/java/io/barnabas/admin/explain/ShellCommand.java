@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 /**
  * A {@code barnabas} command that a user can paste into a shell. Names of groups and clients may
  * contain any character, so they are quoted to keep the shell and the command's parser from
- * interpreting them. @param name the subcommand, such as {@code groups describe}
+ * interpreting them.
+ *
+ * @param name the subcommand, such as {@code groups describe}
  */
 public record ShellCommand(String name, List<String> arguments, List<String> options) {
   private static final Pattern PLAIN = Pattern.compile("[\\w@%+:,./-][\\w@%+=:,./-]*");
@@ -34,7 +36,9 @@ public record ShellCommand(String name, List<String> arguments, List<String> opt
 
   public ShellCommand option(String option, Object value) {
     String text = String.valueOf(value);
-    return text.startsWith("-") ? withOptionWords(option + "=" + text) : withOptionWords(option, text);
+    return text.startsWith("-")
+        ? withOptionWords(option + "=" + text)
+        : withOptionWords(option, text);
   }
 
   private ShellCommand withOptionWords(String... words) {

@@ -6,10 +6,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One recommended action for a finding. @param text a sentence @param command a shell command line
- * that performs the action @param words the same command, to which the command line adds its
- * connection options @param explains if the command is an {@code explain}, the kind and name of its
- * subject, such as {@code group} and {@code billing}. The console links to that subject's page
+ * One recommended action for a finding.
+ *
+ * @param text a sentence
+ * @param command a shell command line that performs the action
+ * @param words the same command, to which the command line adds its connection options
+ * @param explains if the command explains a subject, its kind and name, such as {@code group} and
+ *     {@code billing}. The console links to that subject's page
  */
 public record Step(
     String text,

@@ -35,8 +35,9 @@ public final class GroupDescriptions {
 
   /**
    * Describes a consumer, streams or share group as a consumer group. The members of a streams
-   * group have the partitions of their active tasks. @throws GroupIdNotFoundException if there is
-   * no such group
+   * group have the partitions of their active tasks.
+   *
+   * @throws GroupIdNotFoundException if there is no such group
    */
   public static ConsumerGroupDescription of(Admin admin, String name) {
     Set<String> asked = Set.of(name);

@@ -6,9 +6,11 @@ import io.barnabas.admin.explain.Verdict;
 import java.util.Optional;
 
 /**
- * The health of a group for a row of a list, as {@code explain group} would conclude. @param
- * verdict {@link Verdict#CANNOT_TELL} also for a group with signs of a problem that was not
- * examined @param finding the worst error or warning
+ * The health of a group for a row of a list, as {@code explain group} would conclude.
+ *
+ * @param verdict {@link Verdict#CANNOT_TELL} also for a group with signs of a problem that was not
+ *     examined
+ * @param finding the worst error or warning
  */
 public record GroupHealth(Verdict verdict, Optional<Finding> finding) {
   public static final GroupHealth WELL = new GroupHealth(Verdict.WELL, Optional.empty());

@@ -29,6 +29,7 @@ final class GroupLags {
 
   /**
    * Reads the groups' offsets from their coordinators, and the partitions' ends from their leaders.
+   *
    * @param topic counts only the lag in this topic
    */
   GroupLags(Admin admin, NodeClient client, Map<String, GroupType> groups, Optional<String> topic) {

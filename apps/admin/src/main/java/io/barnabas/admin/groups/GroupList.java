@@ -26,9 +26,12 @@ import org.apache.kafka.common.GroupType;
 
 /**
  * A page of groups with their lag. The coordinators summarize all groups; only those of the page
- * cost requests to the leaders of their partitions. @param total the number of matching groups on
- * all pages @param omitted the number of further groups that did not fit into a coordinator's
- * report. A search finds them @param missing the nodes whose groups are not listed
+ * cost requests to the leaders of their partitions.
+ *
+ * @param total the number of matching groups on all pages
+ * @param omitted the number of further groups that did not fit into a coordinator's report. A
+ *     search finds them
+ * @param missing the nodes whose groups are not listed
  */
 public record GroupList(int total, List<Row> groups, int omitted, List<MissingNode> missing) {
   private static final int DEFAULT_LIMIT = 50;
@@ -57,10 +60,13 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
       OptionalInt limit) {}
 
   /**
-   * One group in the list. @param topics the first few of its topics, by name @param lag the total
-   * lag in records; empty without a committed offset in a partition with a leader @param trend the
-   * trend of the lag in all topics @param recentRebalances the number of rebalances in the last ten
-   * minutes
+   * One group in the list.
+   *
+   * @param topics the first few of its topics, by name
+   * @param lag the total lag in records; empty without a committed offset in a partition with a
+   *     leader
+   * @param trend the trend of the lag in all topics
+   * @param recentRebalances the number of rebalances in the last ten minutes
    */
   public record Row(
       String group,

@@ -170,7 +170,9 @@ final class GroupReader {
     return new QueueView.Partition(
         partition.id(),
         partition.lag().stream().map(lag -> Math.max(0, lag - taken)).findFirst(),
-        hasOldest ? OptionalLong.of(unread.firstUnreadOffset(partition.id(), committed)) : OptionalLong.empty(),
+        hasOldest
+            ? OptionalLong.of(unread.firstUnreadOffset(partition.id(), committed))
+            : OptionalLong.empty(),
         hasOldest ? partition.lagMs() : OptionalLong.empty(),
         loaded);
   }

@@ -9,11 +9,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One rebalance of a group, from its cause until the group was stable again. @param generation the
- * generation or epoch that it led to, or that the group has while it runs @param text the cause in
- * words @param member the member that caused it @param clientReason the reason that this member
- * sent (KIP-800) @param durationMs empty while it runs @param late the member that it last waited
- * for
+ * One rebalance of a group, from its cause until the group was stable again.
+ *
+ * @param generation the generation or epoch that it led to, or that the group has while it runs
+ * @param text the cause in words
+ * @param member the member that caused it
+ * @param clientReason the reason that this member sent (KIP-800)
+ * @param durationMs empty while it runs
+ * @param late the member that it last waited for
  */
 public record GroupRebalance(
     long timeMs,

@@ -34,10 +34,12 @@ public record GroupReset(
       @Json.Inline TopicPartition id, OptionalLong committed, long then, long end) {}
 
   /**
-   * Computes the new offsets of a reset, without committing them. @param choices the partitions, as
-   * {@link PartitionChoice} parses them; empty for all with a committed offset @param choicesName
-   * the option or field for the choices, for an error message @throws AdminException if the group
-   * has members
+   * Computes the new offsets of a reset, without committing them.
+   *
+   * @param choices the partitions, as {@link PartitionChoice} parses them; empty for all with a
+   *     committed offset
+   * @param choicesName the option or field for the choices, for an error message
+   * @throws AdminException if the group has members
    */
   public static GroupReset plan(
       Admin admin, String group, List<String> choices, String choicesName, OffsetReset reset) {
@@ -61,7 +63,9 @@ public record GroupReset(
 
   /**
    * Returns this plan marked as a share group's, so that executing it creates a share group if the
-   * group is missing. @throws AdminException if the group exists with another type
+   * group is missing.
+   *
+   * @throws AdminException if the group exists with another type
    */
   public GroupReset ofShareGroup(Admin admin) {
     if (!isShareWithoutMembers(admin, group).orElse(true)) {
@@ -93,8 +97,9 @@ public record GroupReset(
   }
 
   /**
-   * Rebuilds a previewed reset, after checking that the group has not changed since. @throws
-   * AdminException if the group has members, or other committed offsets
+   * Rebuilds a previewed reset, after checking that the group has not changed since.
+   *
+   * @throws AdminException if the group has members, or other committed offsets
    */
   public static GroupReset ifUnchanged(Admin admin, String group, List<Partition> partitions) {
     boolean isShare = isShareWithoutMembers(admin, group).orElse(false);

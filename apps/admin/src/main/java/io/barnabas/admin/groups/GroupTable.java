@@ -23,8 +23,10 @@ public final class GroupTable {
   private GroupTable() {}
 
   /**
-   * One group in the table. @param lag the total lag in records; empty without a committed offset
-   * in a partition with a leader
+   * One group in the table.
+   *
+   * @param lag the total lag in records; empty without a committed offset in a partition with a
+   *     leader
    */
   public record Row(
       @Json.Inline Groups.Summary summary, OptionalLong lag, @Json.Inline GroupHealth health) {}
@@ -63,7 +65,9 @@ public final class GroupTable {
           new Row(
               each,
               lag,
-              node == null ? GroupHealth.UNKNOWN : judge.healthOf(each.group(), each.type(), node, lag)));
+              node == null
+                  ? GroupHealth.UNKNOWN
+                  : judge.healthOf(each.group(), each.type(), node, lag)));
     }
     return List.copyOf(rows);
   }

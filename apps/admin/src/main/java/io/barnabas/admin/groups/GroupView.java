@@ -1,6 +1,5 @@
 package io.barnabas.admin.groups;
 
-import io.barnabas.admin.AdminException;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
@@ -23,14 +22,19 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * A group: its members, and its progress in the topics that it reads or has committed offsets for.
- * @param lag the sum over the partitions with a committed offset and a leader @param members sorted
- * by ID @param recordsWithoutCommit the records of the other partitions, which the lag leaves out
- * @param generation the group's generation or epoch @param lagMs the greatest age of a partition's
- * first unread record @param samples the last hour of the lag in offsets, oldest first @param
- * transactions the open transactions that hold up partitions with unread records @param rebalances
- * the recent ones, newest first @param missing the nodes that gave no report, so that only the data
- * of Kafka's own APIs is known from them @param queue present for a share group. Its start offsets
- * count as committed, its lag is its unfinished records, and its partitions have no owner
+ *
+ * @param lag the sum over the partitions with a committed offset and a leader
+ * @param members sorted by ID
+ * @param recordsWithoutCommit the records of the other partitions, which the lag leaves out
+ * @param generation the group's generation or epoch
+ * @param lagMs the greatest age of a partition's first unread record
+ * @param samples the last hour of the lag in offsets, oldest first
+ * @param transactions the open transactions that hold up partitions with unread records
+ * @param rebalances the recent ones, newest first
+ * @param missing the nodes that gave no report, so that only the data of Kafka's own APIs is known
+ *     from them
+ * @param queue present for a share group. Its start offsets count as committed, its lag is its
+ *     unfinished records, and its partitions have no owner
  */
 public record GroupView(
     String group,
@@ -52,8 +56,10 @@ public record GroupView(
     @Json.OmitEmpty Optional<QueueView> queue,
     @Json.Ignore Optional<GroupReport> report) {
   /**
-   * One member of a group. @param lastCommitMs the time of the last commit for any partition that
-   * it owns @param awaited what a running rebalance waits for from this member
+   * One member of a group.
+   *
+   * @param lastCommitMs the time of the last commit for any partition that it owns
+   * @param awaited what a running rebalance waits for from this member
    */
   public record Member(
       String member,
@@ -90,8 +96,9 @@ public record GroupView(
   public record Sample(long timeMs, long lag) {}
 
   /**
-   * Reads a group's members, offsets and lag from the cluster. @throws AdminException if there is
-   * no such group
+   * Reads a group's members, offsets and lag from the cluster.
+   *
+   * @throws AdminException if there is no such group
    */
   public static GroupView read(Admin admin, NodeClient client, Reports reports, String name) {
     return new GroupReader(

@@ -34,9 +34,10 @@ record UnreadRecords(
     Map<TopicPartition, Long> markers) {
 
   /**
-   * Reads the partitions' offsets and trailing transaction markers from their leaders. @param
-   * wholeTopics adds all partitions of these topics to the known ones @param committed the lowest
-   * offsets from which records will be counted
+   * Reads the partitions' offsets and trailing transaction markers from their leaders.
+   *
+   * @param wholeTopics adds all partitions of these topics to the known ones
+   * @param committed the lowest offsets from which records will be counted
    */
   static UnreadRecords read(
       Admin admin,
@@ -50,7 +51,8 @@ record UnreadRecords(
     known.forEach(id -> topics.add(id.topic()));
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
     List<TopicDescription> described =
-        LedPartitions.awaitExistingTopics(admin.describeTopics(topics, options).topicNameValues().values());
+        LedPartitions.awaitExistingTopics(
+            admin.describeTopics(topics, options).topicNameValues().values());
     described.forEach(topic -> collectPartitions(topic, all, readable));
     all.removeIf(id -> !known.contains(id) && !wholeTopics.contains(id.topic()));
     LedPartitions led = LedPartitions.of(admin, described).only(all::contains);
@@ -83,7 +85,8 @@ record UnreadRecords(
     Long end = ends.get(id);
     return end == null
         ? OptionalLong.empty()
-        : OptionalLong.of(Math.max(0, end - markers.getOrDefault(id, 0L) - firstUnreadOffset(id, committed)));
+        : OptionalLong.of(
+            Math.max(0, end - markers.getOrDefault(id, 0L) - firstUnreadOffset(id, committed)));
   }
 
   /**

@@ -52,7 +52,8 @@ public record CopyEstimate(
     ReadSample all = samples.values().stream().reduce(ReadSample.NONE, ReadSample::plus);
     long bytes =
         ranges.stream()
-            .mapToLong(it -> samples.getOrDefault(it.id().topic(), all).estimateBytesOf(it.offsets()))
+            .mapToLong(
+                it -> samples.getOrDefault(it.id().topic(), all).estimateBytesOf(it.offsets()))
             .sum();
     long measured = Math.round(all.bytesPerSecond());
     long rate = maxBytesPerSecond > 0 ? Math.min(measured, maxBytesPerSecond) : measured;

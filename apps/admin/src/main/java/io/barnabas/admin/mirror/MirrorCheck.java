@@ -18,8 +18,9 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * A preview of what a mirror would copy. Making it changes nothing in either cluster. @param
- * problems what keeps selected topics from being copied
+ * A preview of what a mirror would copy. Making it changes nothing in either cluster.
+ *
+ * @param problems what keeps selected topics from being copied
  */
 public record MirrorCheck(
     int topics,
@@ -33,8 +34,10 @@ public record MirrorCheck(
           + " records of these topics before they are copied";
 
   /**
-   * Previews a mirror by querying the source and this cluster. @param fetcher a client of the
-   * source @param bytesPerSecond the rate limit of each node; 0 for none
+   * Previews a mirror by querying the source and this cluster.
+   *
+   * @param fetcher a client of the source
+   * @param bytesPerSecond the rate limit of each node; 0 for none
    */
   public static MirrorCheck of(
       Admin source, NodeClient fetcher, Admin here, String regex, long bytesPerSecond) {
@@ -45,7 +48,8 @@ public record MirrorCheck(
             .toList();
     var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
     List<TopicDescription> topics =
-        LedPartitions.awaitExistingTopics(source.describeTopics(names, options).topicNameValues().values());
+        LedPartitions.awaitExistingTopics(
+            source.describeTopics(names, options).topicNameValues().values());
     Set<String> existing = Blocking.await(here.listTopics().names());
     List<String> problems = new ArrayList<>();
     if (isSameCluster(source, here)) {
@@ -54,9 +58,11 @@ public record MirrorCheck(
     if (names.isEmpty()) {
       problems.add("The source shows this user no topic that matches '%s'.".formatted(regex));
     }
-    describeMatchingTopics("These topics already exist here", topics, it -> existing.contains(it.name()))
+    describeMatchingTopics(
+            "These topics already exist here", topics, it -> existing.contains(it.name()))
         .ifPresent(problems::add);
-    describeMatchingTopics("The source's user lacks Read on these topics", topics, it -> !isReadable(it))
+    describeMatchingTopics(
+            "The source's user lacks Read on these topics", topics, it -> !isReadable(it))
         .ifPresent(problems::add);
     describeMatchingTopics(
             "These topics have offline partitions at the source",
@@ -70,7 +76,8 @@ public record MirrorCheck(
         CopyEstimate.of(
             source, fetcher, topics.stream().filter(MirrorCheck::isReadable).toList(), limit),
         problems,
-        describeMatchingTopics(PURGED, topics, it -> it.name().endsWith("-repartition")).stream().toList(),
+        describeMatchingTopics(PURGED, topics, it -> it.name().endsWith("-repartition")).stream()
+            .toList(),
         new LeftOut(source, here).find(names));
   }
 

@@ -43,8 +43,10 @@ public record MirrorView(
 
   /**
    * The lag of a mirror or a mirrored topic behind the source. Both values are empty unless every
-   * partition is measured. @param lagRecords the sum over the partitions @param lagMs the greatest
-   * lag of any partition
+   * partition is measured.
+   *
+   * @param lagRecords the sum over the partitions
+   * @param lagMs the greatest lag of any partition
    */
   public record Lag(Optional<Long> lagRecords, Optional<Long> lagMs) {
     private static final Lag NONE = of(0, 0);
@@ -69,8 +71,9 @@ public record MirrorView(
   }
 
   /**
-   * A mirrored topic that is still read-only. @param failing the number of partitions whose last
-   * fetch from the source failed
+   * A mirrored topic that is still read-only.
+   *
+   * @param failing the number of partitions whose last fetch from the source failed
    */
   public record Topic(
       String name,
@@ -104,8 +107,9 @@ public record MirrorView(
   }
 
   /**
-   * A mirrored topic that has been promoted, and so is writable. @param endOffsets the end offset
-   * of each partition at the promotion
+   * A mirrored topic that has been promoted, and so is writable.
+   *
+   * @param endOffsets the end offset of each partition at the promotion
    */
   public record Promoted(String name, List<Long> endOffsets) {}
 
@@ -113,8 +117,10 @@ public record MirrorView(
   public record Stopped(String topic, int partition, String cause, String sentence) {}
 
   /**
-   * Builds the view of one mirror from the nodes' reports. @param all the mirror's topics in the
-   * newest report @param leaders what each node has reported, by topic
+   * Builds the view of one mirror from the nodes' reports.
+   *
+   * @param all the mirror's topics in the newest report
+   * @param leaders what each node has reported, by topic
    */
   static MirrorView of(MirrorState mirror, List<TopicState> all, Map<String, List<Led>> leaders) {
     List<Topic> topics = new ArrayList<>();

@@ -25,8 +25,9 @@ import java.util.regex.PatternSyntaxException;
 /** The mirrors of a cluster, by the newest metadata that a broker has. */
 public record Mirrors(List<MirrorView> mirrors) {
   /**
-   * Reads the selected mirrors from all brokers. @throws RuntimeException if no broker reports; see
-   * {@link Responses#firstOrThrow}
+   * Reads the selected mirrors from all brokers.
+   *
+   * @throws RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static Mirrors read(Reports reports, MirrorsQuery query) {
     Responses<MirrorsReport> responses = reports.askAll(query);

@@ -35,8 +35,10 @@ final class PartitionComparison {
       OffsetReader reader, boolean mayCompact, long start, long lastStable, long highWatermark) {}
 
   /**
-   * The source or the mirror in a comparison. @param unmatched the offsets of the records that only
-   * this side has, and for whose keys no later record was found yet, by the hash of their keys
+   * The source or the mirror in a comparison.
+   *
+   * @param unmatched the offsets of the records that only this side has, and for whose keys no
+   *     later record was found yet, by the hash of their keys
    */
   private record Side(String name, Log log, Map<Long, Long> unmatched) {}
 
@@ -57,8 +59,9 @@ final class PartitionComparison {
   }
 
   /**
-   * Compares the partition in both clusters, and stops at the first difference. @param promotedAt
-   * the end offset when the topic became writable
+   * Compares the partition in both clusters, and stops at the first difference.
+   *
+   * @param promotedAt the end offset when the topic became writable
    */
   Verification.Partition run(OptionalLong promotedAt) {
     long from = Math.max(source.log().start(), mirror.log().start());
@@ -69,7 +72,8 @@ final class PartitionComparison {
     while (next < to && found.isEmpty()) {
       found = compareNextRecord(to);
     }
-    Optional<String> difference = found.or(this::findUnexplainedRecord).or(() -> compareLogBounds(promotedAt));
+    Optional<String> difference =
+        found.or(this::findUnexplainedRecord).or(() -> compareLogBounds(promotedAt));
     return new Verification.Partition(
         id,
         from,

@@ -33,13 +33,16 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * A planned or executed promotion, which makes topics of a mirror writable. The active controller
- * performs it. @param topics the topics that were read-only when it was planned @param lagRecords
- * their total lag, as far as it is known @param behind the partitions that lag, have an open
- * transaction, or have no known source end offset @param completeUntilMs the topics have all that
- * the source had at this time; empty if a leader has had no response from the source, or is behind
- * and has copied nothing itself @param unresolved the partitions that have stopped because a
- * transaction's outcome is unknown @param leftOut the mirror's notes, from after the promotion if
- * it is executed
+ * performs it.
+ *
+ * @param topics the topics that were read-only when it was planned
+ * @param lagRecords their total lag, as far as it is known
+ * @param behind the partitions that lag, have an open transaction, or have no known source end
+ *     offset
+ * @param completeUntilMs the topics have all that the source had at this time; empty if a leader
+ *     has had no response from the source, or is behind and has copied nothing itself
+ * @param unresolved the partitions that have stopped because a transaction's outcome is unknown
+ * @param leftOut the mirror's notes, from after the promotion if it is executed
  */
 public record Promotion(
     String mirror,
@@ -79,8 +82,10 @@ public record Promotion(
 
   /**
    * Previews the promotion of the mirror's topics that match the expression, without changing
-   * anything. @throws AdminException if the expression selects none of the mirror's topics, or if a
-   * planned promotion would leave a selected one without a copy
+   * anything.
+   *
+   * @throws AdminException if the expression selects none of the mirror's topics, or if a planned
+   *     promotion would leave a selected one without a copy
    */
   public static Promotion plan(Reports reports, MirrorView view, String regex, boolean isForced) {
     Predicate<String> isWanted = Mirrors.selection(regex);
@@ -249,9 +254,10 @@ public record Promotion(
   }
 
   /**
-   * Starts the promotion, and blocks until the topics are writable. It is safe to repeat. @param
-   * progress receives each new sentence on what the promotion waits for @throws AdminException if
-   * the time runs out, which does not end the promotion
+   * Starts the promotion, and blocks until the topics are writable. It is safe to repeat.
+   *
+   * @param progress receives each new sentence on what the promotion waits for
+   * @throws AdminException if the time runs out, which does not end the promotion
    */
   public Promotion execute(
       Reports reports, Options options, Duration limit, Consumer<String> progress) {
@@ -269,7 +275,9 @@ public record Promotion(
               /* keepsUnresolved= */ isForced && !options.abortsUnresolved()));
     }
     String said = "";
-    for (Optional<String> wait = describeRemainingWait(reports); wait.isPresent(); wait = describeRemainingWait(reports)) {
+    for (Optional<String> wait = describeRemainingWait(reports);
+        wait.isPresent();
+        wait = describeRemainingWait(reports)) {
       if (Duration.ofNanos(Times.nanos() - beganNanos).compareTo(limit) > 0) {
         throw new AdminException(
             "%s The promotion goes on: repeat this command to wait longer%s."
@@ -285,7 +293,8 @@ public record Promotion(
     long newest = brokerMetadataVersions(reports).stream().max(Long::compare).orElse(0L);
     List<Long> _ =
         ControllerRequests.awaitEffect(
-            () -> brokerMetadataVersions(reports), all -> all.stream().allMatch(it -> it >= newest));
+            () -> brokerMetadataVersions(reports),
+            all -> all.stream().allMatch(it -> it >= newest));
     return new Promotion(
         mirror,
         isForced,
@@ -322,7 +331,8 @@ public record Promotion(
     }
     if (view.topics().stream().noneMatch(it -> it.isPromoting() && left.contains(it.name()))) {
       throw new AdminException(
-          "The promotion of %s was called off.".formatted(Amounts.abbreviatedList(List.copyOf(left))));
+          "The promotion of %s was called off."
+              .formatted(Amounts.abbreviatedList(List.copyOf(left))));
     }
     String why =
         view.notes().stream()

@@ -64,8 +64,9 @@ public record Verification(
   }
 
   /**
-   * Compares the records of the selected topics in the source and the mirror. @throws
-   * AdminException if the expression selects none of the mirror's topics
+   * Compares the records of the selected topics in the source and the mirror.
+   *
+   * @throws AdminException if the expression selects none of the mirror's topics
    */
   public static Verification of(MirrorView view, String regex, Clients source, Clients mirror) {
     Predicate<String> isWanted = Mirrors.selection(regex);
@@ -131,7 +132,8 @@ public record Verification(
     static Logs read(Clients clients, String topic) {
       Admin admin = clients.admin();
       List<TopicDescription> found =
-          LedPartitions.awaitExistingTopics(admin.describeTopics(List.of(topic)).topicNameValues().values());
+          LedPartitions.awaitExistingTopics(
+              admin.describeTopics(List.of(topic)).topicNameValues().values());
       LedPartitions led = LedPartitions.of(admin, found);
       TopicConfigs configs = TopicConfigs.read(admin, List.of(topic));
       return new Logs(

@@ -77,8 +77,10 @@ public final class PodStop {
   }
 
   /**
-   * Prepares a pod's wait until its node may stop. @param cluster checks whether the node may stop
-   * now; may throw if the cluster does not respond @param log receives sentences for the pod's log
+   * Prepares a pod's wait until its node may stop.
+   *
+   * @param cluster checks whether the node may stop now; may throw if the cluster does not respond
+   * @param log receives sentences for the pod's log
    */
   public PodStop(
       World world,

@@ -14,8 +14,9 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> record) {
   private static final String PREFIX = "__dlq.errors.";
 
   /**
-   * The partition and offset of the original record that a dead letter stands for. @param topicId
-   * empty in a dead letter that Kafka wrote
+   * The partition and offset of the original record that a dead letter stands for.
+   *
+   * @param topicId empty in a dead letter that Kafka wrote
    */
   record Source(TopicPartition id, long offset, Optional<String> topicId) {}
 

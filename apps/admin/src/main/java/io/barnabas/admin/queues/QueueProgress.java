@@ -22,9 +22,11 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * A share group's progress: as the leaders report it for partitions that members are fetching, and
- * as stored by the share coordinators for the others. @param loaded the share partitions that
- * leaders have reported @param missing the brokers that gave no report @param isComplete false if a
- * report was truncated, or the stored offsets did not arrive
+ * as stored by the share coordinators for the others.
+ *
+ * @param loaded the share partitions that leaders have reported
+ * @param missing the brokers that gave no report
+ * @param isComplete false if a report was truncated, or the stored offsets did not arrive
  */
 public record QueueProgress(
     ShareOffsets offsets,

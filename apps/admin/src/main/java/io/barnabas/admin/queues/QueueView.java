@@ -10,8 +10,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The record counts of a share group, summed over its partitions; see {@link QueuePartition}.
- * @param deadLetterTopic empty if there is none, or without DescribeConfigs on the group @param
- * isComplete false if a leader's report was truncated, or the stored offsets did not arrive
+ *
+ * @param deadLetterTopic empty if there is none, or without DescribeConfigs on the group
+ * @param isComplete false if a leader's report was truncated, or the stored offsets did not arrive
  */
 public record QueueView(
     long waiting,
@@ -25,10 +26,13 @@ public record QueueView(
     List<Partition> partitions,
     boolean isComplete) {
   /**
-   * The state of one share partition. @param waiting the number of records that wait for delivery;
-   * empty without a start offset or a leader @param oldestOffset the offset of the first unfinished
-   * record, if there is one @param oldestAgeMs that record's age by its timestamp @param loaded the
-   * leader's report, if the leader has loaded the share partition
+   * The state of one share partition.
+   *
+   * @param waiting the number of records that wait for delivery; empty without a start offset or a
+   *     leader
+   * @param oldestOffset the offset of the first unfinished record, if there is one
+   * @param oldestAgeMs that record's age by its timestamp
+   * @param loaded the leader's report, if the leader has loaded the share partition
    */
   public record Partition(
       @Json.Inline TopicPartition id,

@@ -7,12 +7,14 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The dead letters that a redrive has sent back to their source topics, or would send back. @param
- * progressGroup the share group whose start offsets say where the next redrive begins @param
- * unchecked how many of the records may belong to aborted transactions @param partitions the source
- * partitions that get records @param skipped the number of dead letters whose records cannot be
- * restored @param firstSkipped the first few of them, and the first of each partition @param stops
- * the dead letters that could not be sent. The next redrive resumes at them
+ * The dead letters that a redrive has sent back to their source topics, or would send back.
+ *
+ * @param progressGroup the share group whose start offsets say where the next redrive begins
+ * @param unchecked how many of the records may belong to aborted transactions
+ * @param partitions the source partitions that get records
+ * @param skipped the number of dead letters whose records cannot be restored
+ * @param firstSkipped the first few of them, and the first of each partition
+ * @param stops the dead letters that could not be sent. The next redrive resumes at them
  */
 public record Redrive(
     String group,

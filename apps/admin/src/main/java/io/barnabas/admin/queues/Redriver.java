@@ -42,11 +42,13 @@ public final class Redriver {
   public record Range(int partition, long from, long until) {}
 
   /**
-   * What a redrive may send. @param allowsCompacted whether records may go to compacted topics
-   * @param howToAllowCompacted the end of an error message, which says how to allow that @param
-   * trustedTopics source topics whose dead letters are sent even if they could be forged @param
-   * ranges empty for all dead letters that no earlier redrive has processed @param isOver whether
-   * the time is up; called after each dead letter
+   * What a redrive may send.
+   *
+   * @param allowsCompacted whether records may go to compacted topics
+   * @param howToAllowCompacted the end of an error message, which says how to allow that
+   * @param trustedTopics source topics whose dead letters are sent even if they could be forged
+   * @param ranges empty for all dead letters that no earlier redrive has processed
+   * @param isOver whether the time is up; called after each dead letter
    */
   public record Scope(
       boolean allowsCompacted,
@@ -62,9 +64,11 @@ public final class Redriver {
   public record Lookups(RecordLookup letters, RecordLookup sources, RecordLookup committed) {}
 
   /**
-   * The result of a redrive that may have run out of time. @param passed the ranges that were
-   * processed @param left the ranges that it had no time for. Offsets after a dead letter that
-   * could not be sent are in neither list
+   * The result of a redrive that may have run out of time.
+   *
+   * @param passed the ranges that were processed
+   * @param left the ranges that it had no time for. Offsets after a dead letter that could not be
+   *     sent are in neither list
    */
   public record Part(Redrive redrive, List<Range> passed, List<Range> left) {}
 
@@ -97,10 +101,12 @@ public final class Redriver {
   }
 
   /**
-   * Sends back the dead letters that exist now, and that no earlier redrive has processed. @param
-   * allowsCompacted whether records may go to compacted topics @param trustedTopics source topics
-   * whose dead letters are sent even if they could be forged @param consumers makes a consumer with
-   * the given settings @param producer empty for a preview, which changes nothing
+   * Sends back the dead letters that exist now, and that no earlier redrive has processed.
+   *
+   * @param allowsCompacted whether records may go to compacted topics
+   * @param trustedTopics source topics whose dead letters are sent even if they could be forged
+   * @param consumers makes a consumer with the given settings
+   * @param producer empty for a preview, which changes nothing
    */
   public static Redrive run(
       Admin admin,
@@ -220,7 +226,8 @@ public final class Redriver {
     saveProgress(id, next);
     try {
       while (next < range.until() && !isOver) {
-        Optional<DeadLetter> letter = letters.firstRecordInRange(id, next, range.until()).map(DeadLetter::new);
+        Optional<DeadLetter> letter =
+            letters.firstRecordInRange(id, next, range.until()).map(DeadLetter::new);
         if (letter.isEmpty()) {
           next = range.until();
           break;

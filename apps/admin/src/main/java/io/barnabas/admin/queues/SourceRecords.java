@@ -27,8 +27,9 @@ final class SourceRecords {
 
   /**
    * A record that is ready to be sent back to its source partition. It has no timestamp, because
-   * with its old one a time to live would expire it again. @param isChecked whether it is known not
-   * to belong to an aborted transaction
+   * with its old one a time to live would expire it again.
+   *
+   * @param isChecked whether it is known not to belong to an aborted transaction
    */
   record Restored(ProducerRecord<byte[], byte[]> record, boolean isChecked) implements Outcome {}
 
@@ -110,7 +111,9 @@ final class SourceRecords {
     }
     Optional<String> transaction = isTrusted ? letter.transaction() : UNKNOWN_TRANSACTION;
     return read(source)
-        .map(record -> restoreUnlessAborted(transaction, source, true, toProducerRecord(id, record, record.headers())))
+        .map(record ->
+            restoreUnlessAborted(
+                transaction, source, true, toProducerRecord(id, record, record.headers())))
         .orElseGet(() ->
             new Lost(notCopied + "%s no longer has offset %s.".formatted(id, source.offset())));
   }
@@ -131,15 +134,18 @@ final class SourceRecords {
       record =
           read(source)
               .orElseThrow(() ->
-                  possiblyForgedException(id, "%s does not have offset %s".formatted(id, source.offset())));
+                  possiblyForgedException(
+                      id, "%s does not have offset %s".formatted(id, source.offset())));
     } catch (TopicAuthorizationException _) {
       throw possiblyForgedException(id, "comparing it with its source needs Read on " + id.topic());
     }
     if (!Arrays.equals(record.key(), letter.record().key())
         || !Arrays.equals(record.value(), letter.record().value())) {
-      throw possiblyForgedException(id, "it differs from offset %s of %s".formatted(source.offset(), id));
+      throw possiblyForgedException(
+          id, "it differs from offset %s of %s".formatted(source.offset(), id));
     }
-    return restoreUnlessAborted(UNKNOWN_TRANSACTION, source, true, toProducerRecord(id, record, record.headers()));
+    return restoreUnlessAborted(
+        UNKNOWN_TRANSACTION, source, true, toProducerRecord(id, record, record.headers()));
   }
 
   private AdminException possiblyForgedException(TopicPartition id, String why) {
@@ -203,7 +209,8 @@ final class SourceRecords {
 
   private Optional<TopicDescription> describe(String name) {
     if (!topics.containsKey(name)) {
-      LedPartitions.awaitExistingTopics(admin.describeTopics(List.of(name)).topicNameValues().values())
+      LedPartitions.awaitExistingTopics(
+              admin.describeTopics(List.of(name)).topicNameValues().values())
           .forEach(topic -> {
             refuseCompacted(name);
             topics.put(name, topic);

@@ -33,7 +33,9 @@ final class SourceTransactions {
 
   /**
    * Finds out whether the record at an offset was committed or aborted, by reading it at both
-   * isolation levels. @throws AdminException if an open transaction hides the result for now
+   * isolation levels.
+   *
+   * @throws AdminException if an open transaction hides the result for now
    */
   Verdict of(TopicPartition id, long offset) {
     if (unreadable.contains(id.topic())) {

@@ -28,9 +28,11 @@ final class BatchDecoder implements Closeable {
   private int recordBytes;
 
   /**
-   * Creates a decoder that is positioned before the batch's first record. @param bytes the whole
-   * batch @param maxRecordBytes how much of the key and the value together is kept; the headers get
-   * half as much
+   * Creates a decoder that is positioned before the batch's first record.
+   *
+   * @param bytes the whole batch
+   * @param maxRecordBytes how much of the key and the value together is kept; the headers get half
+   *     as much
    */
   BatchDecoder(
       TopicPartition partition, DefaultRecordBatch batch, ByteBuffer bytes, int maxRecordBytes) {

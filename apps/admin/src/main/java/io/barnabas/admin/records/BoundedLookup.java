@@ -38,8 +38,9 @@ public final class BoundedLookup implements RecordLookup {
   private long nextOffset;
 
   /**
-   * Creates a lookup. The caller remains responsible for closing both clients. @param client its
-   * limit on responses decides how large a batch may be
+   * Creates a lookup. The caller remains responsible for closing both clients.
+   *
+   * @param client its limit on responses decides how large a batch may be
    */
   public BoundedLookup(
       Admin admin, NodeClient client, IsolationLevel isolation, int maxRecordBytes) {
@@ -59,7 +60,8 @@ public final class BoundedLookup implements RecordLookup {
   }
 
   @Override
-  public Optional<ConsumerRecord<byte[], byte[]>> firstRecordInRange(TopicPartition id, long from, long end) {
+  public Optional<ConsumerRecord<byte[], byte[]>> firstRecordInRange(
+      TopicPartition id, long from, long end) {
     if (!partition.equals(Optional.of(id)) || from < fromOffset || from > nextOffset) {
       partition = Optional.of(id);
       nextOffset = from;

@@ -52,7 +52,8 @@ public final class OffsetReader implements RecordLookup, AutoCloseable {
   }
 
   @Override
-  public Optional<ConsumerRecord<byte[], byte[]>> firstRecordInRange(TopicPartition id, long from, long end) {
+  public Optional<ConsumerRecord<byte[], byte[]>> firstRecordInRange(
+      TopicPartition id, long from, long end) {
     if (!consumer.assignment().contains(id) || from < fromOffset || from > consumer.position(id)) {
       consumer.assign(List.of(id));
       consumer.seek(id, from);

@@ -17,8 +17,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  */
 final class PageBuffer {
   /**
-   * A record on the page. @param rank its sort key, derived from its timestamp. It never decreases
-   * within a partition, even if timestamps do
+   * A record on the page.
+   *
+   * @param rank its sort key, derived from its timestamp. It never decreases within a partition,
+   *     even if timestamps do
    */
   private record Entry(ScannedRecord record, long rank, Runnable giveBack) {}
 
@@ -61,8 +63,10 @@ final class PageBuffer {
 
   /**
    * Adds the next matching record of a partition, and evicts the last records while the page is
-   * over its limits. @param giveBack runs if the record is evicted, now or later. The partition
-   * must then add no more
+   * over its limits.
+   *
+   * @param giveBack runs if the record is evicted, now or later. The partition must then add no
+   *     more
    */
   void add(ScannedRecord match, Runnable giveBack) {
     ScannedRecord record = truncate(match);

@@ -3,9 +3,12 @@ package io.barnabas.admin.records;
 import io.barnabas.admin.InvalidArgumentException;
 
 /**
- * The limits for reading one page of a record scan. @param records the maximum number of records on
- * the page @param fieldBytes the maximum bytes that are shown of a key, of a value, and of a
- * record's headers @param scanBytes no further fetch begins once this many bytes have been scanned
+ * The limits for reading one page of a record scan.
+ *
+ * @param records the maximum number of records on the page
+ * @param fieldBytes the maximum bytes that are shown of a key, of a value, and of a record's
+ *     headers
+ * @param scanBytes no further fetch begins once this many bytes have been scanned
  */
 public record PageLimits(int records, int fieldBytes, long scanBytes) {
   public static final int MAX_RECORDS = 1_000;

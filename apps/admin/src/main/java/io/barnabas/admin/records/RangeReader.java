@@ -88,8 +88,9 @@ final class RangeReader {
 
   /**
    * Sends one fetch, and advances by at least one offset unless the partition is unavailable.
-   * @param matches receives each matching record, and returns whether to continue @return why the
-   * partition is unavailable; empty if it is available
+   *
+   * @param matches receives each matching record, and returns whether to continue
+   * @return why the partition is unavailable; empty if it is available
    */
   Optional<String> read(int fetchBytes, Predicate<Match> matches) {
     switch (context.fetcher().fetch(partition, next, fetchBytes)) {

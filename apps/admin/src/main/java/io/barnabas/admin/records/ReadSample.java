@@ -10,8 +10,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * The result of a few sample fetches from a partition, for estimating its size and the read rate.
- * @param bytes the size of the fetched batches as they are stored @param bytesPerSecond the rate of
- * the fastest fetch, because the first ones also connect and load classes
+ *
+ * @param bytes the size of the fetched batches as they are stored
+ * @param bytesPerSecond the rate of the fastest fetch, because the first ones also connect and load
+ *     classes
  */
 public record ReadSample(long offsets, long bytes, double bytesPerSecond) {
   public static final ReadSample NONE = new ReadSample(0, 0, 0);

@@ -16,9 +16,12 @@ public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> 
 
   /**
    * Creates a decoder for these formats. It asks the registry only for the schemas that records
-   * name. @param context the context of the records' schema IDs; empty to let the registry choose
-   * it by the topic's subjects @param memoryBytes decides how long a record's JSON may be @param
-   * heap is charged for the parsed schemas
+   * name.
+   *
+   * @param context the context of the records' schema IDs; empty to let the registry choose it by
+   *     the topic's subjects
+   * @param memoryBytes decides how long a record's JSON may be
+   * @param heap is charged for the parsed schemas
    */
   public static RecordDecoder of(
       FieldFormat keyFormat,

@@ -11,7 +11,10 @@ public interface RecordLookup {
 
   /**
    * Returns the first record that the log still has in a range of offsets, or empty if there is
-   * none. @param end exclusive, and at most {@link #endOffset}
+   * none.
+   *
+   * @param end exclusive, and at most {@link #endOffset}
    */
-  Optional<ConsumerRecord<byte[], byte[]>> firstRecordInRange(TopicPartition id, long from, long end);
+  Optional<ConsumerRecord<byte[], byte[]>> firstRecordInRange(
+      TopicPartition id, long from, long end);
 }

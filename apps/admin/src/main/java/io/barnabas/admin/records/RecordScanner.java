@@ -64,9 +64,11 @@ public final class RecordScanner implements Closeable {
   private final RecordDecoder decoder;
 
   /**
-   * Creates a scanner, which connects on first use. @param admin the admin client, which the caller
-   * closes @param properties the configuration of an admin client @param memoryBytes the maximum
-   * heap for records. It decides how large a batch may be
+   * Creates a scanner, which connects on first use.
+   *
+   * @param admin the admin client, which the caller closes
+   * @param properties the configuration of an admin client
+   * @param memoryBytes the maximum heap for records. It decides how large a batch may be
    */
   public RecordScanner(
       Admin admin, Properties properties, long memoryBytes, RecordDecoder decoder) {
@@ -78,7 +80,9 @@ public final class RecordScanner implements Closeable {
 
   /**
    * Returns the next page of matching records. It scans until the page is full, a limit is reached,
-   * or no offsets are left. @param cursor the cursor of the previous page; empty for the first
+   * or no offsets are left.
+   *
+   * @param cursor the cursor of the previous page; empty for the first
    * @throws AdminException if the topic is missing, or was recreated since the last page
    */
   public ScanPage page(ScanRequest request, Optional<String> cursor, PageLimits limits) {
@@ -185,7 +189,8 @@ public final class RecordScanner implements Closeable {
     return turns.isEmpty() ? 0 : turns.getFirst().partition();
   }
 
-  private static Stop stopReason(List<PartitionScan> scans, PageBuffer page, boolean hasUnavailable) {
+  private static Stop stopReason(
+      List<PartitionScan> scans, PageBuffer page, boolean hasUnavailable) {
     if (scans.stream().anyMatch(PartitionScan::canStep)) {
       return Stop.SCAN_LIMIT;
     }
@@ -219,7 +224,9 @@ public final class RecordScanner implements Closeable {
     reasons.forEach(
         (number, it) -> byReason.computeIfAbsent(it, _ -> new ArrayList<>()).add(number));
     return byReason.entrySet().stream()
-        .map(each -> "%s cannot be read now: %s.".formatted(formatPartitions(each.getValue()), each.getKey()))
+        .map(each ->
+            "%s cannot be read now: %s."
+                .formatted(formatPartitions(each.getValue()), each.getKey()))
         .toList();
   }
 
@@ -237,12 +244,15 @@ public final class RecordScanner implements Closeable {
   }
 
   private static String formatPartitions(List<Integer> partitions) {
-    return (partitions.size() == 1 ? "Partition " : "Partitions ") + Amounts.abbreviatedList(partitions);
+    return (partitions.size() == 1 ? "Partition " : "Partitions ")
+        + Amounts.abbreviatedList(partitions);
   }
 
   /**
    * Passes all matching records, untruncated, to the consumer, one partition after the other and
-   * oldest first. @throws AdminException as soon as the export would be incomplete
+   * oldest first.
+   *
+   * @throws AdminException as soon as the export would be incomplete
    */
   public void export(ScanRequest request, Consumer<RecordLine> lines) {
     TopicDescription topic = Topics.describe(admin, request.topic());
@@ -250,7 +260,8 @@ public final class RecordScanner implements Closeable {
     SortedMap<Integer, Range> ranges =
         ScanRanges.read(partitionsWithLeader(topic, chosen), request, chosen, Map.of());
     if (ranges.size() < chosen.size()) {
-      throw new AdminException(describeUnavailablePartitions(topic, chosen, ranges.keySet(), List.of()).getFirst());
+      throw new AdminException(
+          describeUnavailablePartitions(topic, chosen, ranges.keySet(), List.of()).getFirst());
     }
     ScanBudget endless = new ScanBudget(Long.MAX_VALUE, Long.MAX_VALUE);
     RangeReader.Context context = context(topic, request, endless);

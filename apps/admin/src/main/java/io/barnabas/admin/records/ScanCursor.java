@@ -12,9 +12,12 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * The position at which a record scan continues on its next page. The client keeps it, so nodes
- * store nothing between pages, and any node can serve the next one. @param nextPartition the
- * partition that is scanned first, so that short pages still reach all partitions @param ranges the
- * remaining offsets by partition; a partition is absent if no leader has reported its offsets yet
+ * store nothing between pages, and any node can serve the next one.
+ *
+ * @param nextPartition the partition that is scanned first, so that short pages still reach all
+ *     partitions
+ * @param ranges the remaining offsets by partition; a partition is absent if no leader has reported
+ *     its offsets yet
  */
 record ScanCursor(
     Uuid topicId, Scanned scanned, int nextPartition, SortedMap<Integer, Range> ranges) {
@@ -57,8 +60,9 @@ record ScanCursor(
   }
 
   /**
-   * Parses a cursor from the base 64 text that {@link #encode} wrote. @throws
-   * InvalidArgumentException if the text is not a valid cursor
+   * Parses a cursor from the base 64 text that {@link #encode} wrote.
+   *
+   * @throws InvalidArgumentException if the text is not a valid cursor
    */
   static ScanCursor decode(String text) {
     try {

@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of the results of a record scan. @param cursor for the next page, with the same request;
- * empty when the scan is complete @param scanned the totals of this page and all before it @param
- * remainingOffsets how many offsets remain to be scanned @param notes sentences on offsets that
- * have no record to show @param warnings sentences on records that the scan has missed, or cannot
- * read now
+ * One page of the results of a record scan.
+ *
+ * @param cursor for the next page, with the same request; empty when the scan is complete
+ * @param scanned the totals of this page and all before it
+ * @param remainingOffsets how many offsets remain to be scanned
+ * @param notes sentences on offsets that have no record to show
+ * @param warnings sentences on records that the scan has missed, or cannot read now
  */
 public record ScanPage(
     List<ShownRecord> records,

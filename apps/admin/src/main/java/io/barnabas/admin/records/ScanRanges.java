@@ -19,7 +19,9 @@ final class ScanRanges {
 
   /**
    * Returns the offset ranges that are left to scan, by partition. Partitions whose offsets no
-   * leader has reported are left out. @param led those of the chosen partitions that have a leader
+   * leader has reported are left out.
+   *
+   * @param led those of the chosen partitions that have a leader
    * @param known the ranges of the cursor; empty for the first page
    */
   static SortedMap<Integer, Range> read(

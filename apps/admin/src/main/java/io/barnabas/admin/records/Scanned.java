@@ -7,12 +7,15 @@ import java.util.List;
 
 /**
  * The counts of what a scan has read. Each offset is either a record, or is counted under the
- * reason why it yields none. @param bytes the size of the records, decompressed @param markers the
- * offsets of transaction markers @param aborted the offsets of aborted transactions, which
- * read_committed hides @param deleted the offsets that were deleted before the scan reached them
- * @param tooLarge the offsets in batches that are too large to read @param partlySearched the
- * records that did not match, but were too large to search whole @param undecoded the records that
- * did not match, but could not be decoded
+ * reason why it yields none.
+ *
+ * @param bytes the size of the records, decompressed
+ * @param markers the offsets of transaction markers
+ * @param aborted the offsets of aborted transactions, which read_committed hides
+ * @param deleted the offsets that were deleted before the scan reached them
+ * @param tooLarge the offsets in batches that are too large to read
+ * @param partlySearched the records that did not match, but were too large to search whole
+ * @param undecoded the records that did not match, but could not be decoded
  */
 public record Scanned(
     long offsets,

@@ -4,10 +4,12 @@ import io.barnabas.formats.schema.SchemaType;
 import java.util.Optional;
 
 /**
- * A record's key or value decoded to JSON, or the reason why it could not be decoded. @param json
- * as text, so that a browser does not round its numbers @param isTruncated whether only the start
- * of the JSON is included @param schema the ID or the GUID that the record names @param problem a
- * sentence on why decoding failed
+ * A record's key or value decoded to JSON, or the reason why it could not be decoded.
+ *
+ * @param json as text, so that a browser does not round its numbers
+ * @param isTruncated whether only the start of the JSON is included
+ * @param schema the ID or the GUID that the record names
+ * @param problem a sentence on why decoding failed
  */
 public record Decoded(
     Optional<String> json,

@@ -32,10 +32,12 @@ public final class FieldDecoder {
 
   /**
    * Creates a decoder, or returns empty for the format BYTES, which needs none. A decoder asks the
-   * registry only for the schemas that records name. @param context the context of the records'
-   * schema IDs; empty to let the registry choose it by the topic's subject @param memoryBytes
-   * decides how long a record's JSON may be @param heap is charged for the parsed schemas, which
-   * use at most a third of it
+   * registry only for the schemas that records name.
+   *
+   * @param context the context of the records' schema IDs; empty to let the registry choose it by
+   *     the topic's subject
+   * @param memoryBytes decides how long a record's JSON may be
+   * @param heap is charged for the parsed schemas, which use at most a third of it
    */
   public static Optional<FieldDecoder> of(
       RecordPart part,
@@ -93,7 +95,8 @@ public final class FieldDecoder {
     return format == FieldFormat.SCHEMA
         ? frame(part, field, record.headers())
             .map(it ->
-                decodeWithSchema(it, part.subjectOf(record.topic()), field.length, field.length >= size))
+                decodeWithSchema(
+                    it, part.subjectOf(record.topic()), field.length, field.length >= size))
         : Optional.of(decodeFixedSize(field));
   }
 

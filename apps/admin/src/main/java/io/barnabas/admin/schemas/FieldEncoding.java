@@ -39,8 +39,9 @@ public record FieldEncoding(
   @FunctionalInterface
   public interface Encoder {
     /**
-     * Converts UTF-8 text to the bytes of a key or a value. @throws InvalidArgumentException if the
-     * text does not fit the format or the schema
+     * Converts UTF-8 text to the bytes of a key or a value.
+     *
+     * @throws InvalidArgumentException if the text does not fit the format or the schema
      */
     byte[] encode(byte[] text);
   }
@@ -55,7 +56,9 @@ public record FieldEncoding(
 
   /**
    * Creates the encoder for a topic's keys or values, and reads the schema from the registry if the
-   * format needs one. @param heap is charged for the schema, and for each text while it is encoded
+   * format needs one.
+   *
+   * @param heap is charged for the schema, and for each text while it is encoded
    * @throws AdminException if the schema cannot be read
    */
   public Encoder encoder(String topic, RecordPart part, Subjects registry, HeapLease heap) {

@@ -38,8 +38,9 @@ public enum FieldFormat {
   }
 
   /**
-   * Decodes the bytes of a number or a UUID to JSON. @throws MismatchException if the field does
-   * not have the format's size
+   * Decodes the bytes of a number or a UUID to JSON.
+   *
+   * @throws MismatchException if the field does not have the format's size
    */
   String decode(byte[] field) {
     if (field.length != bytes) {
@@ -61,8 +62,9 @@ public enum FieldFormat {
   }
 
   /**
-   * Encodes the text of a number or a UUID to bytes. @throws MismatchException if the text is
-   * malformed or out of range
+   * Encodes the text of a number or a UUID to bytes.
+   *
+   * @throws MismatchException if the text is malformed or out of range
    */
   byte[] encode(String given) {
     String text = given.strip();

@@ -88,8 +88,9 @@ final class RegistryClient {
 
   /**
    * Sends a REST request to the registry, and parses the response into the {@code body} component
-   * of the given record type. @throws AdminException if it fails. The cause shows a denial, or that
-   * something does not exist
+   * of the given record type.
+   *
+   * @throws AdminException if it fails. The cause shows a denial, or that something does not exist
    */
   <T> T send(String method, String path, String body, Class<T> type) {
     SchemaRequest request = new SchemaRequest(method, path, body);

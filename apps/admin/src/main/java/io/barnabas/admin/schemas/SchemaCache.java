@@ -113,10 +113,12 @@ final class SchemaCache {
       long bytes = Schemas.heapBytes(text.type(), text.schema(), references);
       evictFor(bytes);
       if (!heap.tryTake(bytes)) {
-        outage = Optional.of(tooLargeMessage(bytes, "'barnabas consume --decode' reads such records"));
+        outage =
+            Optional.of(tooLargeMessage(bytes, "'barnabas consume --decode' reads such records"));
         return recordFailure(key, outage.get());
       }
-      return parseAndCache(key, bytes, () -> Schemas.parseStored(text.type(), text.schema(), references));
+      return parseAndCache(
+          key, bytes, () -> Schemas.parseStored(text.type(), text.schema(), references));
     } catch (InvalidSchemaException e) {
       outage = Optional.of(String.valueOf(e.getMessage()));
       return recordFailure(key, e.getMessage());

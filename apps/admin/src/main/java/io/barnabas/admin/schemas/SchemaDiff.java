@@ -105,7 +105,8 @@ public final class SchemaDiff {
       }
       rows.add(row);
     }
-    return Stream.concat(markLines(Kind.REMOVED, before).stream(), markLines(Kind.ADDED, after).stream())
+    return Stream.concat(
+            markLines(Kind.REMOVED, before).stream(), markLines(Kind.ADDED, after).stream())
         .toList();
   }
 
@@ -125,7 +126,8 @@ public final class SchemaDiff {
     for (int edits = rows.size() - 1; edits > 0; edits--) {
       int[] previous = rows.get(edits - 1);
       int x = start(previous, removals);
-      backward.addAll(markLines(Kind.SAME, before.subList(x, rows.get(edits)[removals])).reversed());
+      backward.addAll(
+          markLines(Kind.SAME, before.subList(x, rows.get(edits)[removals])).reversed());
       if (isRemoval(previous, removals)) {
         backward.add(new Line(Kind.REMOVED, before.get(x - 1)));
         removals--;

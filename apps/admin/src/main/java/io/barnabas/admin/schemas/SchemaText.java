@@ -15,8 +15,9 @@ public record SchemaText(
     String schema, @Json.OmitEmpty Optional<SchemaType> schemaType, List<Reference> references) {
 
   /**
-   * A reference from a schema to a version of another subject. @param name the name by which the
-   * schema refers to it
+   * A reference from a schema to a version of another subject.
+   *
+   * @param name the name by which the schema refers to it
    */
   public record Reference(String name, String subject, int version) {}
 

@@ -33,8 +33,9 @@ public record SubjectList(List<Row> subjects, int total, boolean hasRegistry) {
   }
 
   /**
-   * Reads a page of subjects, each with its latest version. @param contains a part of the name,
-   * matched without regard to case
+   * Reads a page of subjects, each with its latest version.
+   *
+   * @param contains a part of the name, matched without regard to case
    */
   public static SubjectList read(Subjects registry, String contains, int from, int limit) {
     String part = contains.toLowerCase(Locale.ROOT);

@@ -6,8 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One version of a subject. @param subject the subject that has the version, which differs from the
- * requested one for an alias @param references with their context, unless that is the default one
+ * One version of a subject.
+ *
+ * @param subject the subject that has the version, which differs from the requested one for an
+ *     alias
+ * @param references with their context, unless that is the default one
  * @param schema the text as it is stored
  */
 public record SubjectVersion(

@@ -44,9 +44,10 @@ public final class Subjects {
   }
 
   /**
-   * The result of a compatibility check of a schema against a subject. @param hasVersions whether
-   * there was anything to compare with @param problems each names the rule, the field and the
-   * remedy
+   * The result of a compatibility check of a schema against a subject.
+   *
+   * @param hasVersions whether there was anything to compare with
+   * @param problems each names the rule, the field and the remedy
    */
   public record Verdict(
       boolean isCompatible, boolean hasVersions, String level, List<String> problems) {}
@@ -250,7 +251,8 @@ public final class Subjects {
 
   public void setCompatibilityLevel(Optional<String> subject, String level) {
     var _ =
-        client.send("PUT", configPath(subject), Json.of(Map.of("compatibility", level)), Ignored.class);
+        client.send(
+            "PUT", configPath(subject), Json.of(Map.of("compatibility", level)), Ignored.class);
   }
 
   private static String configPath(Optional<String> subject) {
@@ -321,6 +323,7 @@ public final class Subjects {
 
   /**
    * Returns the records of {@code _schemas} that the built-in registry does not serve in full.
+   *
    * @return empty if the cluster has no built-in registry, or one of an earlier release
    */
   public Optional<UnsupportedRecords> unsupported() {

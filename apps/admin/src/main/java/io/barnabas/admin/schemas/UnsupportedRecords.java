@@ -9,13 +9,16 @@ import java.util.Optional;
 
 /**
  * The records of {@code _schemas} that the built-in registry does not serve in full. Another
- * registry has written them. @param count the number of all such records, even those that the user
- * may not see @param records the oldest of those that the user may see
+ * registry has written them.
+ *
+ * @param count the number of all such records, even those that the user may not see
+ * @param records the oldest of those that the user may see
  */
 public record UnsupportedRecords(long count, List<Entry> records) {
   /**
-   * One record of {@code _schemas} that is not served in full. @param isSkipped true if it is
-   * ignored entirely; false if a part of it is served
+   * One record of {@code _schemas} that is not served in full.
+   *
+   * @param isSkipped true if it is ignored entirely; false if a part of it is served
    */
   public record Entry(long offset, String key, String reason, boolean isSkipped) {
     public String sentences() {

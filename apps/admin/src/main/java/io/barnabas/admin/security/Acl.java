@@ -34,8 +34,9 @@ public record Acl(
 
   /**
    * Converts this ACL to Kafka's {@code AclBinding}. The principal may lack its type, as in the
-   * commands. @throws InvalidArgumentException if a part is empty, unknown, or valid only in a
-   * filter
+   * commands.
+   *
+   * @throws InvalidArgumentException if a part is empty, unknown, or valid only in a filter
    */
   AclBinding binding() {
     AclPermissionType type = AclPermissionType.fromString(permission);

@@ -56,8 +56,9 @@ public record AclChange(List<AclBinding> created, List<AclBinding> deleted) {
 
   /**
    * Applies the change, and returns its effect. ACLs are created before others are deleted, so that
-   * replacing one never interrupts access. @param force whether the caller may lose permission to
-   * manage ACLs
+   * replacing one never interrupts access.
+   *
+   * @param force whether the caller may lose permission to manage ACLs
    */
   public AclEffect apply(Admin admin, Subject caller, boolean force) {
     AclEffect effect = effect(admin, caller, List.of());

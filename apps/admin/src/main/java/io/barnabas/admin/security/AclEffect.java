@@ -26,9 +26,10 @@ public record AclEffect(
     boolean isTruncated) {
 
   /**
-   * Operations that a principal may perform on a resource now, but not after the ACL change. @param
-   * principal User:* stands for all principals that no ACL names @param resource such as {@code
-   * topic orders}
+   * Operations that a principal may perform on a resource now, but not after the ACL change.
+   *
+   * @param principal User:* stands for all principals that no ACL names
+   * @param resource such as {@code topic orders}
    */
   public record Loss(String principal, String host, String resource, List<String> operations) {}
 

@@ -23,8 +23,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The settings by which one broker applies ACLs. @param isEnforced whether an authorizer is
- * configured; without one, all requests are allowed
+ * The settings by which one broker applies ACLs.
+ *
+ * @param isEnforced whether an authorizer is configured; without one, all requests are allowed
  */
 public record AclRules(Authorizer authorizer, boolean isEnforced) {
   /**

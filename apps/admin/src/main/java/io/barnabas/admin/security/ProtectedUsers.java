@@ -62,6 +62,7 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
 
   /**
    * Checks that deleting these users would not lock out nodes, administrators or the caller.
+   *
    * @throws AdminException with a line for each user that is needed
    */
   public void checkDeletion(List<String> users) {

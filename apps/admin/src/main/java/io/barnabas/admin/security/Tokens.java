@@ -79,15 +79,18 @@ public final class Tokens {
 
   /**
    * Expires the tokens that a user owns or has requested. A token that names the user only as a
-   * renewer belongs to the job of another user, and stays. @return their ids; empty if this client
-   * is not authenticated in a way that allows token requests
+   * renewer belongs to the job of another user, and stays.
+   *
+   * @return their ids; empty if this client is not authenticated in a way that allows token
+   *     requests
    */
   static Optional<List<String>> expireAllOf(Admin admin, String name) {
     KafkaPrincipal user = user(name);
     return tokensNamingUser(admin, user).map(tokens -> expireNow(admin, user, tokens));
   }
 
-  private static List<String> expireNow(Admin admin, KafkaPrincipal user, List<DelegationToken> tokens) {
+  private static List<String> expireNow(
+      Admin admin, KafkaPrincipal user, List<DelegationToken> tokens) {
     List<String> ended = new ArrayList<>();
     for (DelegationToken token : tokens) {
       TokenInformation about = token.tokenInfo();
@@ -106,7 +109,8 @@ public final class Tokens {
     return Blocking.await(admin.expireDelegationToken(hmac, atOnce).expiryTimestamp());
   }
 
-  private static Optional<List<DelegationToken>> tokensNamingUser(Admin admin, KafkaPrincipal user) {
+  private static Optional<List<DelegationToken>> tokensNamingUser(
+      Admin admin, KafkaPrincipal user) {
     DescribeDelegationTokenOptions wanted =
         new DescribeDelegationTokenOptions().owners(List.of(user));
     try {

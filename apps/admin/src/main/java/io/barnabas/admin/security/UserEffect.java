@@ -8,10 +8,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 
 /**
- * What would be affected by deleting a user or changing its password. @param deletionRisk why
- * deleting the user needs {@code force} @param passwordRisk why a new password needs {@code force}
- * @param clients the first of the connected clients with this principal @param acls the number of
- * ACLs that name the user, which remain after its deletion
+ * What would be affected by deleting a user or changing its password.
+ *
+ * @param deletionRisk why deleting the user needs {@code force}
+ * @param passwordRisk why a new password needs {@code force}
+ * @param clients the first of the connected clients with this principal
+ * @param acls the number of ACLs that name the user, which remain after its deletion
  */
 public record UserEffect(
     String user,
@@ -25,7 +27,9 @@ public record UserEffect(
 
   /**
    * Previews what deleting the user or changing its password would affect, without changing
-   * anything. @param clients the cluster's clients, as far as they are known
+   * anything.
+   *
+   * @param clients the cluster's clients, as far as they are known
    */
   public static UserEffect of(
       Admin admin, ProtectedUsers needed, List<ClientView> clients, String user) {

@@ -23,8 +23,10 @@ public final class Users {
   public record User(String user, List<String> mechanisms) {}
 
   /**
-   * The result of deleting a user. @param endedTokens the IDs of its delegation tokens that were
-   * expired; empty if this client may not make token requests
+   * The result of deleting a user.
+   *
+   * @param endedTokens the IDs of its delegation tokens that were expired; empty if this client may
+   *     not make token requests
    */
   public record Deleted(
       String user,

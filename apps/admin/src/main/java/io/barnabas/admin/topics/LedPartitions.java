@@ -61,7 +61,8 @@ public final class LedPartitions {
   }
 
   /** Waits for descriptions, and leaves out the topics that were deleted. */
-  public static List<TopicDescription> awaitExistingTopics(Collection<KafkaFuture<TopicDescription>> asked) {
+  public static List<TopicDescription> awaitExistingTopics(
+      Collection<KafkaFuture<TopicDescription>> asked) {
     List<TopicDescription> topics = new ArrayList<>();
     for (KafkaFuture<TopicDescription> response : asked) {
       try {

@@ -26,7 +26,9 @@ public sealed interface LogPosition {
 
   /**
    * Returns the timestamp that this position refers to, in epoch milliseconds, or empty if it is
-   * not given by time. @param nowMs the current time, from which an age is counted back
+   * not given by time.
+   *
+   * @param nowMs the current time, from which an age is counted back
    */
   default OptionalLong time(long nowMs) {
     return switch (this) {

@@ -13,15 +13,19 @@ public sealed interface OffsetReset {
   record By(long offsets) implements OffsetReset {}
 
   /**
-   * The offsets of a partition from which a reset computes the new one. @param start the log start
-   * offset @param end the offset after the last record @param atTime the first offset at or after
-   * {@link #time}; -1 if all records are older
+   * The offsets of a partition from which a reset computes the new one.
+   *
+   * @param start the log start offset
+   * @param end the offset after the last record
+   * @param atTime the first offset at or after {@link #time}; -1 if all records are older
    */
   record Known(OptionalLong committed, long start, long end, OptionalLong atTime) {}
 
   /**
    * Returns the timestamp whose offsets must be looked up for this reset, in epoch milliseconds, or
-   * empty if it is not by time. @param nowMs the current time, from which an age is counted back
+   * empty if it is not by time.
+   *
+   * @param nowMs the current time, from which an age is counted back
    */
   default OptionalLong time(long nowMs) {
     return this instanceof To(LogPosition where) ? where.time(nowMs) : OptionalLong.empty();

@@ -14,12 +14,16 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The target offset of a reset or a trim in one partition, with the partition's start and end
- * offsets. @param then the target offset, between the start and the end
+ * offsets.
+ *
+ * @param then the target offset, between the start and the end
  */
 public record OffsetTarget(@Json.Inline TopicPartition id, long start, long then, long end) {
   /**
    * Resolves a reset to an offset in each wanted partition by asking the leaders. The result is
-   * sorted by topic and partition. @throws AdminException if a partition has no leader
+   * sorted by topic and partition.
+   *
+   * @throws AdminException if a partition has no leader
    */
   public static List<OffsetTarget> read(
       Admin admin,

@@ -17,9 +17,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * A page of partitions, with each broker's report on its replicas. @param topic the totals of the
- * topic, if the query names one @param total the number of partitions that the query selects, on
- * all pages
+ * A page of partitions, with each broker's report on its replicas.
+ *
+ * @param topic the totals of the topic, if the query names one
+ * @param total the number of partitions that the query selects, on all pages
  */
 public record PartitionPage(
     long timeMs,
@@ -28,9 +29,10 @@ public record PartitionPage(
     List<PartitionView> partitions,
     List<MissingNode> missing) {
   /**
-   * Reads a page of partitions, merged from the reports of all brokers. @throws
-   * UnknownTopicOrPartitionException if the query's topic does not exist @throws RuntimeException
-   * if no broker reports; see {@link Responses#firstOrThrow}
+   * Reads a page of partitions, merged from the reports of all brokers.
+   *
+   * @throws UnknownTopicOrPartitionException if the query's topic does not exist
+   * @throws RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static PartitionPage read(Reports reports, PartitionsQuery query) {
     Responses<PartitionsReport> responses = reports.askAll(query);

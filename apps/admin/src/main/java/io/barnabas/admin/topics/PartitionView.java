@@ -46,8 +46,10 @@ public record PartitionView(
   }
 
   /**
-   * The state and offsets of one replica; {@link ReplicaReport} explains the numbers. @param lag
-   * how many offsets of the leader's log it lacks @param outOfSyncEvent why it is outside the ISR
+   * The state and offsets of one replica; {@link ReplicaReport} explains the numbers.
+   *
+   * @param lag how many offsets of the leader's log it lacks
+   * @param outOfSyncEvent why it is outside the ISR
    */
   public record ReplicaPosition(
       int node,
@@ -79,8 +81,10 @@ public record PartitionView(
   }
 
   /**
-   * Merges the nodes' reports on one partition. @param newest the report of the node with the
-   * newest metadata @param events the events that explain this partition's present state
+   * Merges the nodes' reports on one partition.
+   *
+   * @param newest the report of the node with the newest metadata
+   * @param events the events that explain this partition's present state
    */
   static PartitionView of(
       PartitionsReport.Partition newest,

@@ -36,9 +36,12 @@ public final class ReplicaProbe implements Closeable {
   private final NodeClient client;
 
   /**
-   * The offsets that a replica reports for its own log. @param leaderEpoch the newest leader epoch
-   * in its log @param startOffset its log start offset @param endOffset its log end offset @param
-   * highWatermark its high watermark, below which all in-sync replicas have the records
+   * The offsets that a replica reports for its own log.
+   *
+   * @param leaderEpoch the newest leader epoch in its log
+   * @param startOffset its log start offset
+   * @param endOffset its log end offset
+   * @param highWatermark its high watermark, below which all in-sync replicas have the records
    */
   public record Progress(
       OptionalInt leaderEpoch,
@@ -52,8 +55,9 @@ public final class ReplicaProbe implements Closeable {
   }
 
   /**
-   * Creates a probe, which connects on first use. @param properties the configuration of an admin
-   * client
+   * Creates a probe, which connects on first use.
+   *
+   * @param properties the configuration of an admin client
    */
   public ReplicaProbe(Properties properties) {
     client = new NodeClient(properties, true);

@@ -12,16 +12,18 @@ import java.util.List;
 
 /**
  * What keeps the oldest records of a topic's partitions from being deleted, the largest partition
- * first. The leaders report this, so a partition without one is left out. @param omitted how many
- * smaller partitions are left out
+ * first. The leaders report this, so a partition without one is left out.
+ *
+ * @param omitted how many smaller partitions are left out
  */
 public record RetentionView(
     long timeMs, List<PartitionRetention> partitions, int omitted, List<MissingNode> missing) {
   private static final int MAX_PARTITIONS = 200;
 
   /**
-   * Reads the retention state of a topic's partitions from all brokers. @throws RuntimeException if
-   * no broker reports; see {@link Responses#firstOrThrow}
+   * Reads the retention state of a topic's partitions from all brokers.
+   *
+   * @throws RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static RetentionView read(Reports reports, RetentionQuery query) {
     Responses<RetentionReport> responses = reports.askAll(query);

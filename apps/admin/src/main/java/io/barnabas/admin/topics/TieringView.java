@@ -12,9 +12,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The totals of tiered storage over a set of partitions. @param lagBytes the size of the closed
- * segments that are not uploaded yet @param failure the failure that has lasted longest @param
- * isPartial whether partitions are missing from the sums
+ * The totals of tiered storage over a set of partitions.
+ *
+ * @param lagBytes the size of the closed segments that are not uploaded yet
+ * @param failure the failure that has lasted longest
+ * @param isPartial whether partitions are missing from the sums
  */
 public record TieringView(
     int partitions,

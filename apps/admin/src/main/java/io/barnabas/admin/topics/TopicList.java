@@ -58,9 +58,11 @@ public record TopicList(
   }
 
   /**
-   * Reads a sorted page of topics, with totals from all brokers. @param hasOtherProblem whether a
-   * topic has a problem beyond the state of its partitions, for sorting by problems @throws
-   * RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
+   * Reads a sorted page of topics, with totals from all brokers.
+   *
+   * @param hasOtherProblem whether a topic has a problem beyond the state of its partitions, for
+   *     sorting by problems
+   * @throws RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static TopicList read(
       Reports reports, Selection selection, Predicate<TopicReport> hasOtherProblem) {

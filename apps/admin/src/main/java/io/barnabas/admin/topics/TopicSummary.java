@@ -8,8 +8,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic and the health of its partitions. @param replicas the highest number of replicas of any
- * partition
+ * A topic and the health of its partitions.
+ *
+ * @param replicas the highest number of replicas of any partition
  */
 public record TopicSummary(
     String topic, Uuid id, int partitions, int replicas, long withoutLeader, long underReplicated) {

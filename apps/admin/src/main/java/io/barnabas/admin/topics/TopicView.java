@@ -19,7 +19,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic with its partitions. @param settings only the settings that are set on the topic itself
+ * A topic with its partitions.
+ *
+ * @param settings only the settings that are set on the topic itself
  */
 public record TopicView(
     String topic,
@@ -43,8 +45,9 @@ public record TopicView(
       @Json.OmitEmpty Optional<List<ReplicaView>> replicaStates) {}
 
   /**
-   * Starts to describe topics, and returns a handle that waits for each one's view. @param probe if
-   * present, asks each node for the progress of its replicas
+   * Starts to describe topics, and returns a handle that waits for each one's view.
+   *
+   * @param probe if present, asks each node for the progress of its replicas
    */
   public static Outcomes<TopicView> read(
       Admin admin, List<String> names, Optional<ReplicaProbe> probe) {

@@ -73,7 +73,11 @@ public final class Topics {
     };
   }
 
-  /** Checks that none of these topics is internal. @throws AdminException if one is */
+  /**
+   * Checks that none of these topics is internal.
+   *
+   * @throws AdminException if one is
+   */
   static void refuseInternal(Collection<String> topics) {
     List<String> internal =
         topics.stream().filter(TopicImage::isInternal).distinct().sorted().toList();
@@ -99,8 +103,9 @@ public final class Topics {
   }
 
   /**
-   * Checks that a topic still has the ID that the user saw earlier. @throws AdminException if it
-   * was deleted and created again
+   * Checks that a topic still has the ID that the user saw earlier.
+   *
+   * @throws AdminException if it was deleted and created again
    */
   public static void requireSame(TopicDescription topic, Uuid seenId) {
     if (!topic.topicId().equals(seenId)) {
@@ -144,7 +149,8 @@ public final class Topics {
    * metadata.
    */
   public static List<TopicDescription> describeExisting(Admin admin, Set<String> names) {
-    return LedPartitions.awaitExistingTopics(admin.describeTopics(names).topicNameValues().values());
+    return LedPartitions.awaitExistingTopics(
+        admin.describeTopics(names).topicNameValues().values());
   }
 
   /** Whether a partition has a leader. Kafka's client has two ways to say that it has none. */

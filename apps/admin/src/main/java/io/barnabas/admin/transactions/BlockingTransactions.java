@@ -21,7 +21,8 @@ public final class BlockingTransactions {
     List<HeldUpPartition> held = HeldUpPartition.of(admin, partitions);
     List<String> sentences = new ArrayList<>();
     for (TransactionSummary transaction :
-        TransactionSummary.holdingUpKnownPartitions(admin, held.stream().limit(MAX_NAMED).toList())) {
+        TransactionSummary.holdingUpKnownPartitions(
+            admin, held.stream().limit(MAX_NAMED).toList())) {
       for (HeldUpPartition each : transaction.holdsUp()) {
         sentences.add(
             "%s is held up by %s: %s from offset %s on cannot be read until it ends."

@@ -20,9 +20,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
- * A partition in which an open transaction blocks read_committed consumers until it ends. @param
- * records the number of records that these consumers cannot read yet @param producer the producer
- * of the oldest open transaction
+ * A partition in which an open transaction blocks read_committed consumers until it ends.
+ *
+ * @param records the number of records that these consumers cannot read yet
+ * @param producer the producer of the oldest open transaction
  */
 public record HeldUpPartition(
     @Json.Inline TopicPartition id, long records, @Json.Ignore ProducerState producer) {

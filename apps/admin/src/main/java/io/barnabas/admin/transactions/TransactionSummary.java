@@ -93,7 +93,8 @@ public record TransactionSummary(
    * Returns the transactions that hold up these partitions, which are already known to be held up;
    * see {@link #holdingUp}.
    */
-  static List<TransactionSummary> holdingUpKnownPartitions(Admin admin, List<HeldUpPartition> held) {
+  static List<TransactionSummary> holdingUpKnownPartitions(
+      Admin admin, List<HeldUpPartition> held) {
     if (held.isEmpty()) {
       return List.of();
     }
@@ -104,7 +105,9 @@ public record TransactionSummary(
     List<TransactionSummary> all = new ArrayList<>();
     try {
       for (TransactionListing listing : Blocking.await(admin.listTransactions(options).all())) {
-        describeAndAttributePartitions(admin, listing, unknown).filter(it -> !it.holdsUp().isEmpty()).ifPresent(all::add);
+        describeAndAttributePartitions(admin, listing, unknown)
+            .filter(it -> !it.holdsUp().isEmpty())
+            .ifPresent(all::add);
       }
       unknown = HeldUpPartition.stillHeld(admin, unknown);
     } catch (ApiException e) {

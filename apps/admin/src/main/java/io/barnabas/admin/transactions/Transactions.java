@@ -23,8 +23,10 @@ public final class Transactions {
   private Transactions() {}
 
   /**
-   * Reads the state of a transactional ID from its coordinator. @throws AdminException if no
-   * coordinator has the ID, or the cluster does not support transactions yet
+   * Reads the state of a transactional ID from its coordinator.
+   *
+   * @throws AdminException if no coordinator has the ID, or the cluster does not support
+   *     transactions yet
    */
   static TransactionDescription describe(Admin admin, String id) {
     try {
@@ -53,8 +55,10 @@ public final class Transactions {
 
   /**
    * Aborts the hanging transactions in some partitions: those that are open in the log, but that no
-   * coordinator has. @param partition as {@link PartitionChoice} parses it @param aborted receives
-   * each partition after its abort
+   * coordinator has.
+   *
+   * @param partition as {@link PartitionChoice} parses it
+   * @param aborted receives each partition after its abort
    */
   public static void abortHanging(
       Admin admin, String partition, Consumer<HeldUpPartition> aborted) {

@@ -136,7 +136,8 @@ class BalanceExecutionTest {
     @Override
     public void sleepBetweenPolls() {
       if (++paused == looks) {
-        moving.forEach((id, way) -> arrived.put(id, Set.copyOf(BalanceExecution.targetReplicas(way))));
+        moving.forEach(
+            (id, way) -> arrived.put(id, Set.copyOf(BalanceExecution.targetReplicas(way))));
         moving.clear();
       }
       pausesUntilDeletion--;

@@ -14,8 +14,11 @@ class VotersTest {
     assertThat(Voters.silentVotersBlockingRemoval(2, 1, oneSilent)).containsExactly(3);
     assertThat(Voters.silentVotersBlockingRemoval(1, 1, oneSilent)).containsExactly(3);
     assertThat(Voters.silentVotersBlockingRemoval(3, 1, oneSilent)).isEmpty();
-    assertThat(Voters.silentVotersBlockingRemoval(2, 1, Map.of(1, NOW_MS, 2, NOW_MS, 3, -1L))).containsExactly(3);
-    assertThat(Voters.silentVotersBlockingRemoval(2, 1, Map.of(1, NOW_MS, 2, NOW_MS, 3, -1L, 4, NOW_MS)))
+    assertThat(Voters.silentVotersBlockingRemoval(2, 1, Map.of(1, NOW_MS, 2, NOW_MS, 3, -1L)))
+        .containsExactly(3);
+    assertThat(
+            Voters.silentVotersBlockingRemoval(
+                2, 1, Map.of(1, NOW_MS, 2, NOW_MS, 3, -1L, 4, NOW_MS)))
         .isEmpty();
   }
 }

@@ -73,8 +73,10 @@ class BatchDecoderTest {
   void aSnappyBlockMustFitAsAWhole() {
     MemoryRecords records =
         MemoryRecords.withRecords(Compression.snappy().build(), new SimpleRecord(new byte[5_000]));
-    assertThat(BatchDecoder.canDecompressWithin(records.firstBatch(), records.buffer(), 4_000)).isFalse();
-    assertThat(BatchDecoder.canDecompressWithin(records.firstBatch(), records.buffer(), 6_000)).isTrue();
+    assertThat(BatchDecoder.canDecompressWithin(records.firstBatch(), records.buffer(), 4_000))
+        .isFalse();
+    assertThat(BatchDecoder.canDecompressWithin(records.firstBatch(), records.buffer(), 6_000))
+        .isTrue();
   }
 
   private static int size(Random random) {

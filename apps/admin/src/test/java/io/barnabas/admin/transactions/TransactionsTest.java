@@ -38,7 +38,9 @@ class TransactionsTest {
   void whileABrokerIsSilentATransactionIsNamedByItsProducer() {
     ProducerState producer = new ProducerState(7, 0, 0, 0, OptionalInt.empty(), OptionalLong.of(0));
     HeldUpPartition held = new HeldUpPartition(new TopicPartition("orders", 0), 3, producer);
-    assertThat(TransactionSummary.holdingUpKnownPartitions(failingWith(new TimeoutException()), List.of(held)))
+    assertThat(
+            TransactionSummary.holdingUpKnownPartitions(
+                failingWith(new TimeoutException()), List.of(held)))
         .map(TransactionSummary::inWords)
         .containsExactly("a transaction of producer 7");
   }

@@ -102,7 +102,8 @@ final class ClusterStatus extends ClientCommand {
     out.line(tiering.describeSizes());
     tiering
         .failure()
-        .ifPresent(it -> out.line(tiering.describeFailure() + " " + ErrorMessages.sentence(it.reason())));
+        .ifPresent(
+            it -> out.line(tiering.describeFailure() + " " + ErrorMessages.sentence(it.reason())));
   }
 
   private static String partitions(ClusterView view) {

@@ -112,7 +112,8 @@ public final class ExplanationText {
         .ifPresent(sinceMs ->
             lines.add(
                 "  Since: %s, %s ago"
-                    .formatted(Amounts.timestampToSecond(sinceMs), Amounts.duration(nowMs - sinceMs))));
+                    .formatted(
+                        Amounts.timestampToSecond(sinceMs), Amounts.duration(nowMs - sinceMs))));
     for (Step step : finding.steps()) {
       lines.add("  To do: " + step.text());
       step.words()

@@ -42,7 +42,9 @@ final class GroupText {
     }
     group.rebalances().stream().findFirst().ifPresent(it -> out.line(GroupWords.lastRebalance(it)));
     for (GroupView.Member member : group.members()) {
-      member.awaited().ifPresent(awaited -> out.line(GroupWords.describeAwaitedMember(member, awaited)));
+      member
+          .awaited()
+          .ifPresent(awaited -> out.line(GroupWords.describeAwaitedMember(member, awaited)));
     }
     // Kafka and older releases have nothing more to say, which is no failure.
     group.missing().stream()

@@ -43,6 +43,9 @@ final class MirrorText {
     notes.forEach(
         it -> subjects.computeIfAbsent(it.sentence(), _ -> new ArrayList<>()).add(it.subject()));
     subjects.forEach((sentence, names) ->
-        out.line("Left out: " + (names.contains("") ? "" : Amounts.abbreviatedList(names) + ": ") + sentence));
+        out.line(
+            "Left out: "
+                + (names.contains("") ? "" : Amounts.abbreviatedList(names) + ": ")
+                + sentence));
   }
 }

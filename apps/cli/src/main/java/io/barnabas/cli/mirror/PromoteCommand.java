@@ -184,7 +184,8 @@ final class PromoteCommand extends MirrorCommand.Named {
   private static String unresolved(Promotion plan) {
     return ("A transaction in %s may be committed at the source. Aborting it hides its records."
             + " Delete such a topic here to copy it anew, or promote it with --abort-unresolved.")
-        .formatted(Amounts.abbreviatedList(plan.unresolved().stream().map(String::valueOf).toList()));
+        .formatted(
+            Amounts.abbreviatedList(plan.unresolved().stream().map(String::valueOf).toList()));
   }
 
   private void print(Promotion plan, Output out) {

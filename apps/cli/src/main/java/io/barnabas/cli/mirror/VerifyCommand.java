@@ -80,7 +80,8 @@ final class VerifyCommand extends MirrorCommand.Named {
         .forEach(it -> it.difference().ifPresent(why -> out.line(it.id() + ": " + why)));
     if (!result.missingTopics().isEmpty()) {
       out.line(
-          "The mirror lacks these topics: %s.".formatted(Amounts.abbreviatedList(result.missingTopics())));
+          "The mirror lacks these topics: %s."
+              .formatted(Amounts.abbreviatedList(result.missingTopics())));
     }
     long unchecked =
         result.partitions().stream().mapToLong(Verification.Partition::unchecked).sum();

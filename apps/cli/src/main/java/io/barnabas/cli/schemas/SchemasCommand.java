@@ -98,7 +98,8 @@ public final class SchemasCommand extends CommandGroup {
           registry.versions(found).stream()
               .map(each -> registry.version(found, OptionalInt.of(each)))
               .toList();
-      Description view = new Description(found, registry.compatibilityLevel(Optional.of(found)), versions);
+      Description view =
+          new Description(found, registry.compatibilityLevel(Optional.of(found)), versions);
       Table table = new Table(">VERSION", ">ID", "TYPE", "REFERENCES", "CONTRACT");
       for (SubjectVersion each : versions) {
         List<String> references =
@@ -322,7 +323,8 @@ public final class SchemasCommand extends CommandGroup {
           new Deletion(subject, deleted, isPermanent),
           "Deleted %s of %s%s."
               .formatted(
-                  (deleted.size() == 1 ? "version " : "the versions ") + Amounts.abbreviatedList(deleted),
+                  (deleted.size() == 1 ? "version " : "the versions ")
+                      + Amounts.abbreviatedList(deleted),
                   subject,
                   isPermanent ? " permanently" : ""));
     }

@@ -59,14 +59,18 @@ public final class BalancerFindings {
         .filter(it -> it.lost() == node || it.chosen() == node)
         .isPresent()) {
       findings.add(
-          Finding.of(BalancerCause.VOTER_REPLACEMENT, BalancerText.describeVoterReplacement(view).orElseThrow()));
+          Finding.of(
+              BalancerCause.VOTER_REPLACEMENT,
+              BalancerText.describeVoterReplacement(view).orElseThrow()));
     }
     return findings;
   }
 
   /**
-   * Returns the balancer's findings about a topic or a partition. @param view the balancer's state,
-   * with only the moves of that topic or partition @param nodes the nodes that have its replicas
+   * Returns the balancer's findings about a topic or a partition.
+   *
+   * @param view the balancer's state, with only the moves of that topic or partition
+   * @param nodes the nodes that have its replicas
    */
   public static List<Finding> ofPartitions(BalancerView view, Collection<Integer> nodes) {
     List<Finding> findings = new ArrayList<>();

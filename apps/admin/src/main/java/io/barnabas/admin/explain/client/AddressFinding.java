@@ -98,7 +98,8 @@ final class AddressFinding {
     return addresses;
   }
 
-  private static Optional<String> describeSuspiciousAddress(ClientOnNode client, SortedMap<Integer, String> unproven) {
+  private static Optional<String> describeSuspiciousAddress(
+      ClientOnNode client, SortedMap<Integer, String> unproven) {
     if (!Addresses.isLoopback(client.key().host())
         && unproven.values().stream().map(Addresses::host).anyMatch(Addresses::isLoopback)) {
       return Optional.of(

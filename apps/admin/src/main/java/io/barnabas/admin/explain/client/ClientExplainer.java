@@ -32,8 +32,9 @@ public final class ClientExplainer {
   private ClientExplainer() {}
 
   /**
-   * Explains the problems of a client from the reports of all brokers. @param name a client id, or
-   * an IP address if no client has that id
+   * Explains the problems of a client from the reports of all brokers.
+   *
+   * @param name a client id, or an IP address if no client has that id
    */
   public static Explanation explain(Admin admin, Reports reports, String name) {
     return explain(reports::askAll, () -> GroupSurvey.ofClient(admin, reports, name), name);
@@ -60,7 +61,9 @@ public final class ClientExplainer {
     if (!isNamedIn(responses) && (!isAddress || failures.isEmpty())) {
       Finding notSeen = notSeen(view.ownOnly(), isAddress);
       explanation.finding(
-          failures.isEmpty() && !lacksTooManyReports(responses) ? notSeen : notSeen.withSeverity(Severity.NOTE));
+          failures.isEmpty() && !lacksTooManyReports(responses)
+              ? notSeen
+              : notSeen.withSeverity(Severity.NOTE));
     }
     if (refusals.stream().noneMatch(Finding::isProblem)) {
       AddressFinding.of(seen, ask).ifPresent(explanation::finding);

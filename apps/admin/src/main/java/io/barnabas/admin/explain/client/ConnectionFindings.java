@@ -37,8 +37,9 @@ final class ConnectionFindings {
   }
 
   /**
-   * Returns one finding about failed connections for each cause and listener. @param isAddress
-   * whether the subject is a host, which all these failures belong to
+   * Returns one finding about failed connections for each cause and listener.
+   *
+   * @param isAddress whether the subject is a host, which all these failures belong to
    */
   static List<Finding> of(
       Responses<ClientsReport> responses, List<ClientOnNode> seen, boolean isAddress) {
@@ -52,7 +53,9 @@ final class ConnectionFindings {
     boolean isNamed = all.stream().anyMatch(each -> each.failure().clientId().isPresent());
     return all.stream()
         .filter(each ->
-            isAddress || each.failure().clientId().isPresent() || (!isNamed && mayBelongToClient(each, seen)))
+            isAddress
+                || each.failure().clientId().isPresent()
+                || (!isNamed && mayBelongToClient(each, seen)))
         .sorted(Comparator.comparingLong(OnNode::ageMs))
         .collect(
             Collectors.groupingBy(

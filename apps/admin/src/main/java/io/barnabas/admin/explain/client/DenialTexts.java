@@ -68,7 +68,9 @@ final class DenialTexts {
     }
     Function<String, ShellCommand> allow =
         what ->
-            withResourceOption(ShellCommand.of("acls create", what).option("--user", client.principal()), resource);
+            withResourceOption(
+                ShellCommand.of("acls create", what).option("--user", client.principal()),
+                resource);
     if (!operation.equals("describe")) {
       return List.of(Step.of("If it should be allowed:", allow.apply(operation)));
     }
@@ -84,7 +86,8 @@ final class DenialTexts {
     };
   }
 
-  private static Finding withDenyingAcl(Finding finding, DenyingAcl acl, Optional<Resource> resource) {
+  private static Finding withDenyingAcl(
+      Finding finding, DenyingAcl acl, Optional<Resource> resource) {
     Finding because =
         finding.because(
             "An ACL denies %s the operation %s on %s%s from %s, and overrides all that allow it."
@@ -99,7 +102,8 @@ final class DenialTexts {
     }
     ShellCommand delete =
         withResourceOption(
-            ShellCommand.of("acls delete", toCliSpelling(acl.operation())).option("--user", acl.principal()),
+            ShellCommand.of("acls delete", toCliSpelling(acl.operation()))
+                .option("--user", acl.principal()),
             new Resource(resource.get().type(), acl.resourceName()));
     return because.step(
         "If it should be allowed, delete that ACL. This also deletes those that differ only in host"

@@ -51,7 +51,10 @@ final class SpeedFindings {
       String waits =
           isWrite
               ? "%s to append, %s for the disk, %s for followers"
-                  .formatted(formatMillis(times.localMs()), formatMillis(times.diskMs()), formatMillis(times.replicasMs()))
+                  .formatted(
+                      formatMillis(times.localMs()),
+                      formatMillis(times.diskMs()),
+                      formatMillis(times.replicasMs()))
               : "%s to read, %s waiting for new records"
                   .formatted(formatMillis(times.localMs()), formatMillis(times.recordsMs()));
       return "%s: a %s takes %s, %s to send and %s throttled (average of %s, last %s)."
@@ -141,7 +144,9 @@ final class SpeedFindings {
     String what =
         "%s node %s take %s on average."
             .formatted(
-                timed.isWrite() ? "Writes to" : "Fetches from", node, formatMillis(timed.unthrottledMs()));
+                timed.isWrite() ? "Writes to" : "Fetches from",
+                node,
+                formatMillis(timed.unthrottledMs()));
     double mostMs =
         Math.max(
             Math.max(times.localMs(), times.sendMs()),
@@ -175,7 +180,8 @@ final class SpeedFindings {
         .because(
             "The node needs %s to %s: it lacks CPU, or its disk is slow."
                 .formatted(
-                    formatMillis(mostMs), timed.isWrite() ? "validate and append" : "find the records"))
+                    formatMillis(mostMs),
+                    timed.isWrite() ? "validate and append" : "find the records"))
         .step("See what loads the node:", explainNode);
   }
 

@@ -310,7 +310,8 @@ public final class ClusterExplainer {
     }
     out.findings(SetAsideFindings.of(reports.ask(id, SetAsideQuery.ALL)));
     Responses<ClientsReport> clients = reports.ask(id, ClientsQuery.top(UsageFindings.MAX_NAMED));
-    UsageFindings.nodeLoadFinding(id, report, clients.first().map(ClientsReport::clients).orElse(List.of()))
+    UsageFindings.nodeLoadFinding(
+            id, report, clients.first().map(ClientsReport::clients).orElse(List.of()))
         .ifPresent(out::finding);
     out.unknowns(brokers.gaps(clients.missing()));
   }

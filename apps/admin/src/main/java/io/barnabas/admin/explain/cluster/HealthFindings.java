@@ -27,8 +27,10 @@ import java.util.stream.Stream;
 
 /**
  * Adds causes to the problems that {@code cluster status} reports. Findings about partitions are
- * merged into the finding about the node that causes them. @param nodes the reports of the brokers
- * that gave one @param replicas the findings about partitions
+ * merged into the finding about the node that causes them.
+ *
+ * @param nodes the reports of the brokers that gave one
+ * @param replicas the findings about partitions
  */
 record HealthFindings(
     ClusterView view,
@@ -42,8 +44,8 @@ record HealthFindings(
    */
   List<Finding> all() {
     List<Finding> causes = new ArrayList<>(ClusterAdvice.findings(view, this::disk));
-    causes.replaceAll(
-        each -> each.is(TopicCause.BROKER_FENCED) ? fencedBrokerFinding(each.node().getAsInt()) : each);
+    causes.replaceAll(each ->
+        each.is(TopicCause.BROKER_FENCED) ? fencedBrokerFinding(each.node().getAsInt()) : each);
     // Only a missing controller comes before a hung disk.
     causes.addAll(view.activeController().isPresent() ? 0 : 1, hungDisks());
     List<Finding> rest = new ArrayList<>(replicas);
@@ -88,7 +90,12 @@ record HealthFindings(
     return brokers
         .fencedBrokerFinding(node, view.hasSpareBrokersFor(node))
         .onNode(OptionalInt.of(node))
-        .details(view.balancer().flatMap(it -> BalancerText.describeReplicaReplacement(it, node)).stream().toList());
+        .details(
+            view
+                .balancer()
+                .flatMap(it -> BalancerText.describeReplicaReplacement(it, node))
+                .stream()
+                .toList());
   }
 
   private Finding disk(int node, String directory, TopicCause cause, String remedy) {
@@ -132,7 +139,8 @@ record HealthFindings(
     nodes.forEach((node, report) ->
         report.disks().stream()
             .filter(disk -> disk.state() == DiskState.HUNG)
-            .map(disk -> diskFinding(node, disk.directory(), TopicCause.DISK_HUNG, "does not respond"))
+            .map(disk ->
+                diskFinding(node, disk.directory(), TopicCause.DISK_HUNG, "does not respond"))
             .forEach(finding ->
                 hung.add(finding.step("Check the kernel log of node %s.".formatted(node)))));
     return hung;

@@ -22,8 +22,9 @@ final class HeapFindings {
   private HeapFindings() {}
 
   /**
-   * Returns a finding for each heap share that has refused work in the last minute. @param nowMs
-   * the time by the node's clock
+   * Returns a finding for each heap share that has refused work in the last minute.
+   *
+   * @param nowMs the time by the node's clock
    */
   static List<Finding> of(int node, List<HeapUse> shares, long nowMs) {
     return shares.stream()

@@ -21,7 +21,9 @@ import java.util.Set;
 
 /**
  * Detects nodes and quorum leaders that fail repeatedly, although the cluster appears healthy
- * between two failures. @param events the response to {@link #query}, oldest first
+ * between two failures.
+ *
+ * @param events the response to {@link #query}, oldest first
  */
 record StabilityFindings(List<Member> members, List<Event> events) {
   private static final int MAX_REASONS = 3;
@@ -82,11 +84,13 @@ record StabilityFindings(List<Member> members, List<Event> events) {
       return Optional.empty();
     }
     return Optional.of(
-        repeatedEventsFinding(ClusterCause.CONTROLLER_FLAPPING, "The voters lost their leader", elections)
+        repeatedEventsFinding(
+                ClusterCause.CONTROLLER_FLAPPING, "The voters lost their leader", elections)
             .step("Check the load, the disks and the network of the voters' machines.", EVENTS));
   }
 
-  private static Finding repeatedEventsFinding(ClusterCause cause, String what, List<Event> events) {
+  private static Finding repeatedEventsFinding(
+      ClusterCause cause, String what, List<Event> events) {
     Map<String, List<Event>> byCause = new LinkedHashMap<>();
     events
         .reversed()

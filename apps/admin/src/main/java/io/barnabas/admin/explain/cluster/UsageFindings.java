@@ -53,7 +53,8 @@ final class UsageFindings {
                     : "");
     if (!fillsSoon(disk)) {
       return Finding.of(ClusterCause.DISK_USAGE, what)
-          .details(Stream.concat(describeTopicUsage(disk).stream(), forecast(disk).stream()).toList());
+          .details(
+              Stream.concat(describeTopicUsage(disk).stream(), forecast(disk).stream()).toList());
     }
     Finding finding =
         Finding.of(
@@ -150,9 +151,12 @@ final class UsageFindings {
 
   /**
    * Returns a note on a node's traffic with its busiest topics and clients, or empty if there is no
-   * traffic. @param clients the busiest first
+   * traffic.
+   *
+   * @param clients the busiest first
    */
-  static Optional<Finding> nodeLoadFinding(int node, NodeReport report, List<ClientReport> clients) {
+  static Optional<Finding> nodeLoadFinding(
+      int node, NodeReport report, List<ClientReport> clients) {
     if (report.rates().bytesInPerSecond() + report.rates().bytesOutPerSecond() < 1) {
       return Optional.empty();
     }

@@ -62,7 +62,9 @@ final class AbsenceFindings {
 
   private static Finding rateAbsence(Finding finding, Absence absence, GroupEvidence evidence) {
     List<PartitionProgress> expiring =
-        evidence.partitionsWithUnreadRecords().stream().filter(it -> it.hasCourse(Course.EXPIRING)).toList();
+        evidence.partitionsWithUnreadRecords().stream()
+            .filter(it -> it.hasCourse(Course.EXPIRING))
+            .toList();
     if (!expiring.isEmpty()) {
       return finding
           .because(
@@ -120,7 +122,8 @@ final class AbsenceFindings {
     return isLastCommitByNonMember(evidence)
         && evidence.partitionsWithUnreadRecords().stream()
             .filter(it -> it.waitedMs() >= GroupThresholds.STUCK_MS)
-            .allMatch(it -> it.hasCourse(Course.EXPECTED) || (isRecent && !it.hasCourse(Course.OVERDUE)));
+            .allMatch(
+                it -> it.hasCourse(Course.EXPECTED) || (isRecent && !it.hasCourse(Course.OVERDUE)));
   }
 
   /** The finding about a group that has records to read and no consumer, without its history. */

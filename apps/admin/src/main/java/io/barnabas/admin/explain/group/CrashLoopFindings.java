@@ -31,7 +31,9 @@ final class CrashLoopFindings {
         restarts(evidence).stream()
             .flatMap(restarts ->
                 candidates(evidence, restarts).stream()
-                    .filter(it -> it.hasCourse(Course.RESTARTING) || isStalledSinceRestarts(evidence, it, restarts)))
+                    .filter(it ->
+                        it.hasCourse(Course.RESTARTING)
+                            || isStalledSinceRestarts(evidence, it, restarts)))
             .toList();
     if (stuck.isEmpty()) {
       return Optional.empty();
@@ -62,7 +64,8 @@ final class CrashLoopFindings {
                     .option("--to", worst.position() + 1)));
   }
 
-  private static boolean isStalledSinceRestarts(GroupEvidence evidence, PartitionProgress it, Restarts restarts) {
+  private static boolean isStalledSinceRestarts(
+      GroupEvidence evidence, PartitionProgress it, Restarts restarts) {
     // The last sample may have seen only a transaction marker, and the records came after it.
     boolean mayBeNew =
         evidence
@@ -81,7 +84,9 @@ final class CrashLoopFindings {
         .filter(it -> it.committed().isPresent() && !evidence.isHeldByTransaction(it))
         .map(it -> new PartitionProgress(evidence, it))
         .filter(it -> it.unread() > 0)
-        .filter(it -> it.hasCourse(Course.RESTARTING) || isTopicStillConsumed(evidence, it.partition(), restarts))
+        .filter(it ->
+            it.hasCourse(Course.RESTARTING)
+                || isTopicStillConsumed(evidence, it.partition(), restarts))
         .toList();
   }
 
@@ -114,7 +119,8 @@ final class CrashLoopFindings {
         .map(sentence -> new Unknown(Unknown.Reason.NO_HISTORY, sentence));
   }
 
-  private static Optional<String> describeUnclearProgress(GroupEvidence evidence, Restarts restarts) {
+  private static Optional<String> describeUnclearProgress(
+      GroupEvidence evidence, Restarts restarts) {
     GroupView group = evidence.group();
     if (group.recordsWithoutCommit() > 0
         && group.partitions().stream().allMatch(it -> it.committed().isEmpty())) {

@@ -124,7 +124,8 @@ final class DeliveryFindings {
                     GroupProblem.PARTITION_UNAVAILABLE,
                     "No leader responds for %s."
                         .formatted(
-                            Amounts.abbreviatedList(offline.stream().map(GroupView.Partition::id).toList())))
+                            Amounts.abbreviatedList(
+                                offline.stream().map(GroupView.Partition::id).toList())))
                 .step(
                     "See why.",
                     ShellCommand.of(
@@ -140,7 +141,8 @@ final class DeliveryFindings {
     return evidence
         .partition(held.id())
         .filter(it -> it.committed().orElse(0) <= stable)
-        .filter(it -> evidence.lastFetchOfOwner(it).map(at -> at.last().offset()).orElse(0L) <= stable)
+        .filter(
+            it -> evidence.lastFetchOfOwner(it).map(at -> at.last().offset()).orElse(0L) <= stable)
         .isPresent();
   }
 
@@ -154,7 +156,9 @@ final class DeliveryFindings {
 
   private static Finding heldByTransactionFinding(TransactionSummary transaction) {
     Finding finding =
-        Finding.of(GroupProblem.HELD_BY_TRANSACTION, GroupWords.describeBlockingTransaction(transaction))
+        Finding.of(
+                GroupProblem.HELD_BY_TRANSACTION,
+                GroupWords.describeBlockingTransaction(transaction))
             .withSeverity(severityOfOpenTransaction(transaction.openForMs().orElse(0)))
             .since(transaction.sinceMs())
             .because(
@@ -276,7 +280,8 @@ final class DeliveryFindings {
                   GroupProblem.STARTED_AT_END,
                   "The group has no committed offset for %s, and its members are at the end."
                       .formatted(
-                          Amounts.abbreviatedList(uncommitted.stream().map(GroupView.Partition::id).toList())))
+                          Amounts.abbreviatedList(
+                              uncommitted.stream().map(GroupView.Partition::id).toList())))
               .because(
                   "Either they have not committed what they got, or they skipped it: with"
                       + " auto.offset.reset=latest, the default, a consumer without a committed"

@@ -41,7 +41,9 @@ final class GroupEvidence {
     this.hasAllFetches = hasAllFetches;
     this.group = group;
     this.clients =
-        clients.stream().filter(it -> group.members().stream().anyMatch(m -> isClientOfMember(m, it))).toList();
+        clients.stream()
+            .filter(it -> group.members().stream().anyMatch(m -> isClientOfMember(m, it)))
+            .toList();
     this.nowMs = nowMs;
     group.members().forEach(member -> members.put(member.member(), member));
     group.partitions().forEach(each -> partitions.put(each.id(), each));
@@ -58,7 +60,10 @@ final class GroupEvidence {
   private void addFetches(ClientView client) {
     OwnerFetch.allOf(client)
         .forEach((id, fetch) -> {
-          if (partition(id).flatMap(this::owner).filter(it -> isClientOfMember(it, client)).isPresent()) {
+          if (partition(id)
+              .flatMap(this::owner)
+              .filter(it -> isClientOfMember(it, client))
+              .isPresent()) {
             fetches.merge(id, fetch, OwnerFetch.NEWER);
           }
         });

@@ -72,7 +72,8 @@ public final class GroupExplainer {
             ? new ClientsView(List.of(), List.of(), false, false, List.of())
             : clients(
                 reports, ClientsQuery.all().ofClients(ids).includingPartitions(), explanation);
-    boolean hasAllFetches = !clients.isTruncated() && reports.withoutFencedBrokers(clients.missing()).isEmpty();
+    boolean hasAllFetches =
+        !clients.isTruncated() && reports.withoutFencedBrokers(clients.missing()).isEmpty();
     return explainFromEvidence(
         new GroupEvidence(group, clients.clients(), hasAllFetches, nowMs),
         explanation.findings(denials));
@@ -158,7 +159,8 @@ public final class GroupExplainer {
     return finding.isProblem() || finding.is(GroupProblem.NO_MEMBERS);
   }
 
-  private static Explanation explainGroupWithoutConsumers(Reports reports, String name, boolean isMissing) {
+  private static Explanation explainGroupWithoutConsumers(
+      Reports reports, String name, boolean isMissing) {
     Responses<GroupReport> responses = reports.askAll(new GroupQuery(name));
     long nowMs = responses.first().map(GroupReport::timeMs).orElseGet(Times::nowMs);
     Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);

@@ -69,8 +69,9 @@ public final class GroupSurvey implements GroupJudge {
   private final Set<String> failed = new HashSet<>();
 
   /**
-   * The problems that a survey found in groups. @param gaps the missing information, which could
-   * hide further problems
+   * The problems that a survey found in groups.
+   *
+   * @param gaps the missing information, which could hide further problems
    */
   public record Result(List<Finding> findings, List<Unknown> gaps) {
     /**
@@ -183,7 +184,8 @@ public final class GroupSurvey implements GroupJudge {
 
   private void examine(Admin admin) {
     // Kafka's admin client would wait for a silent broker.
-    if (reports.withoutFencedBrokers(responses.missing()).stream().anyMatch(MissingNode::isSilent)) {
+    if (reports.withoutFencedBrokers(responses.missing()).stream()
+        .anyMatch(MissingNode::isSilent)) {
       limit = "a broker does not respond";
       return;
     } else if (suspects.isEmpty()) {

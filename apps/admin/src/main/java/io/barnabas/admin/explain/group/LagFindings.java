@@ -34,7 +34,9 @@ final class LagFindings {
    */
   static Optional<Finding> growingLagFinding(GroupEvidence evidence) {
     List<PartitionProgress> unread =
-        evidence.partitionsWithUnreadRecords().stream().filter(it -> it.partition().committed().isPresent()).toList();
+        evidence.partitionsWithUnreadRecords().stream()
+            .filter(it -> it.partition().committed().isPresent())
+            .toList();
     List<GroupView.Partition> behind = unread.stream().map(PartitionProgress::partition).toList();
     return evidence
         .group()
@@ -78,7 +80,8 @@ final class LagFindings {
                 .orElse("no owner"));
   }
 
-  private static Optional<Finding> throttledConsumerFinding(GroupEvidence evidence, LagTrend trend) {
+  private static Optional<Finding> throttledConsumerFinding(
+      GroupEvidence evidence, LagTrend trend) {
     for (ClientView client : evidence.clients()) {
       for (Throttling each : client.throttling()) {
         if (!each.quota().startsWith("producer")
@@ -96,7 +99,8 @@ final class LagFindings {
 
   private static GroupView.Partition hottest(
       GroupEvidence evidence, List<GroupView.Partition> behind) {
-    return Collections.max(behind, Comparator.comparingDouble(it -> producedPerSecond(evidence, it)));
+    return Collections.max(
+        behind, Comparator.comparingDouble(it -> producedPerSecond(evidence, it)));
   }
 
   private static double producedPerSecond(GroupEvidence evidence, GroupView.Partition partition) {
@@ -117,7 +121,8 @@ final class LagFindings {
     }
     double ofBacklogs = ofTopic.stream().mapToDouble(it -> producedPerSecond(evidence, it)).sum();
     // Only partitions with lag have rates of their own, so the group's rate bounds the share.
-    double share = producedPerSecond(evidence, worst) / Math.max(ofBacklogs, trend.producedPerSecond());
+    double share =
+        producedPerSecond(evidence, worst) / Math.max(ofBacklogs, trend.producedPerSecond());
     if (share < Math.max(HOT_SHARE, Math.min(0.9, 2.0 / ofTopic.size())) || ofTopic.size() < 2) {
       return Optional.empty();
     }

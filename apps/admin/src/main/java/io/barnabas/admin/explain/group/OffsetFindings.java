@@ -123,7 +123,8 @@ final class OffsetFindings {
         .flatMap(client -> client.refusals().stream())
         .filter(it -> it.error().equals(Errors.OFFSET_OUT_OF_RANGE.name()))
         .filter(it -> it.partition().isPresent() && it.offset().isPresent())
-        .filter(it -> it.topic().filter(name -> groupReadsTopic(evidence.group(), name)).isPresent())
+        .filter(
+            it -> it.topic().filter(name -> groupReadsTopic(evidence.group(), name)).isPresent())
         .findFirst()
         .map(OffsetFindings::refusedFetch);
   }

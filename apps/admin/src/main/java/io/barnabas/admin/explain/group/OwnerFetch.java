@@ -68,6 +68,7 @@ record OwnerFetch(PartitionFetch last, long clientFetchMs, boolean provesPoll) {
 
   /**
    * Returns whether the client is still fetching, and has fetched all but the newest records.
+   *
    * @param mark the offset at which the newest records begin
    */
   boolean keepsUp(long mark, long nowMs) {

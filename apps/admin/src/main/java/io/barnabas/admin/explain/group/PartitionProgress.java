@@ -111,7 +111,8 @@ final class PartitionProgress {
           : FetchProgress.UNKNOWN;
     }
     OwnerFetch last = fetch.get();
-    boolean waitsAtEnd = last.last().wasAtEnd() && (evidence.isHeldByTransaction(partition) || !isSampled());
+    boolean waitsAtEnd =
+        last.last().wasAtEnd() && (evidence.isHeldByTransaction(partition) || !isSampled());
     if (last.hasStopped(nowMs)) {
       return FetchProgress.STOPPED;
     } else if (waitsAtEnd || last.keepsUp(newestRecordsOffset(), nowMs)) {
@@ -142,7 +143,8 @@ final class PartitionProgress {
    * newest records.
    */
   boolean isSeenToKeepUp() {
-    return fetchProgress() == FetchProgress.KEEPS_UP && fetch.filter(OwnerFetch::provesPoll).isPresent();
+    return fetchProgress() == FetchProgress.KEEPS_UP
+        && fetch.filter(OwnerFetch::provesPoll).isPresent();
   }
 
   /**
@@ -152,11 +154,13 @@ final class PartitionProgress {
   boolean areCommitsBehind() {
     return evidence
         .backlog(partition)
-        .filter(it -> it.course().isPresent() ? it.trails() : fetchProgress() != FetchProgress.KEEPS_UP)
+        .filter(
+            it -> it.course().isPresent() ? it.trails() : fetchProgress() != FetchProgress.KEEPS_UP)
         .filter(_ -> !isSeenToKeepUp())
         // The consumer waits at an open transaction. Its commits may stop before markers or aborted
         // records.
-        .filter(_ -> fetchProgress() != FetchProgress.KEEPS_UP || !evidence.isHeldByTransaction(partition))
+        .filter(_ ->
+            fetchProgress() != FetchProgress.KEEPS_UP || !evidence.isHeldByTransaction(partition))
         .isPresent();
   }
 
@@ -166,7 +170,8 @@ final class PartitionProgress {
       return isLeftBehind(reading) && !mayWaitItsTurn() ? State.STUCK : State.FINE;
     }
     boolean isAlive = backlog.filter(Backlog::isAlive).isPresent();
-    State byCommits = hasCourse(Course.OVERDUE) ? State.STUCK : isAlive ? State.FINE : State.UNCLEAR;
+    State byCommits =
+        hasCourse(Course.OVERDUE) ? State.STUCK : isAlive ? State.FINE : State.UNCLEAR;
     return switch (reading) {
       case STOPPED -> mayWaitItsTurn() ? State.UNCLEAR : stateWhileNotFetching();
       case REPEATS -> isSampled() ? State.STUCK : State.UNCLEAR;

@@ -124,7 +124,8 @@ final class QueueFindings {
     return evidence
         .partition(id(partition))
         .flatMap(evidence::backlog)
-        .filter(it -> evidence.nowMs() - Math.max(it.sinceMs(), evidence.membersChangedMs()) >= durationMs)
+        .filter(it ->
+            evidence.nowMs() - Math.max(it.sinceMs(), evidence.membersChangedMs()) >= durationMs)
         .isPresent();
   }
 
@@ -148,7 +149,9 @@ final class QueueFindings {
             ("Its batch has a timestamp in the future, %s. share.delivery.delay.ms counts from"
                     + " there, and later records do not overtake it.")
                 .formatted(Amounts.timestampToSecond(delay.timestampMs())))
-        .step("Look at the record, and correct its producer's clock.", consumeRecordCommand(first, delay.offset()))
+        .step(
+            "Look at the record, and correct its producer's clock.",
+            consumeRecordCommand(first, delay.offset()))
         .step(
             "To deliver the records now, turn the delay off for a moment.",
             ShellCommand.of("groups config set", group, "share.delivery.delay.ms=0"))

@@ -60,7 +60,8 @@ final class QueueHeapFindings {
                 "The heap of the %s holds back records of %s."
                     .formatted(
                         coordinator ? "share coordinator" : "partition's leader",
-                        Amounts.abbreviatedList(limited.stream().map(QueueHeapFindings::id).toList())))
+                        Amounts.abbreviatedList(
+                            limited.stream().map(QueueHeapFindings::id).toList())))
             .because(
                 "%s may have only %s. %s"
                     .formatted(

@@ -51,7 +51,9 @@ final class StuckFindings {
     return Optional.of(
         Finding.of(GroupProblem.PARTITION_STUCK, describeStuck(stuck))
             .since(worst.sinceMs())
-            .because("Its owner, %s, %s".formatted(GroupWords.name(owner), describeOwnerBehavior(worst, fetch)))
+            .because(
+                "Its owner, %s, %s"
+                    .formatted(GroupWords.name(owner), describeOwnerBehavior(worst, fetch)))
             .details(
                 List.of(
                     "Last heartbeat: %s. Last fetch: %s. Last commit: %s."
@@ -114,7 +116,10 @@ final class StuckFindings {
       PartitionProgress worst = unclear.getFirst();
       String sentence =
           "Records of %s have waited %s for a commit. %s"
-              .formatted(names(unclear), Amounts.duration(worst.waitedMs()), describeUnclearProgress(worst));
+              .formatted(
+                  names(unclear),
+                  Amounts.duration(worst.waitedMs()),
+                  describeUnclearProgress(worst));
       return List.of(new Unknown(Unknown.Reason.NO_HISTORY, sentence));
     }
     boolean hasOldRecords =
@@ -168,7 +173,8 @@ final class StuckFindings {
             .filter(it -> it.partition().committed().isPresent() && it.waitedMs() >= BEHIND_MS)
             .filter(it -> it.fetchProgress() == PartitionProgress.FetchProgress.KEEPS_UP)
             .filter(it ->
-                it.state() == PartitionProgress.State.FINE && !evidence.isHeldByTransaction(it.partition()))
+                it.state() == PartitionProgress.State.FINE
+                    && !evidence.isHeldByTransaction(it.partition()))
             .toList();
     return fetched.stream()
         .findFirst()
@@ -193,7 +199,10 @@ final class StuckFindings {
         evidence.group().partitions().stream()
             .filter(each -> each.lagMs().orElse(0) >= BEHIND_MS)
             .filter(each ->
-                evidence.backlog(each).filter(it -> isClearingBacklog(evidence, each, it)).isPresent())
+                evidence
+                    .backlog(each)
+                    .filter(it -> isClearingBacklog(evidence, each, it))
+                    .isPresent())
             .flatMap(each -> each.member().stream())
             .collect(Collectors.toSet());
     return evidence.partitionsWithUnreadRecords().stream()

@@ -47,12 +47,18 @@ final class SurveyFindings {
                     .computeIfAbsent(
                         GroupProblem.valueOf(finding.cause()), _ -> new LinkedHashMap<>())
                     .put(group, finding)));
-    return byCause.entrySet().stream().map(each -> summarizeCause(each.getKey(), each.getValue())).toList();
+    return byCause.entrySet().stream()
+        .map(each -> summarizeCause(each.getKey(), each.getValue()))
+        .toList();
   }
 
   private static Finding summarizeCause(GroupProblem cause, Map<String, Finding> byGroup) {
     List<String> groups = List.copyOf(byGroup.keySet());
-    return Finding.of(cause, "%s: %s.".formatted(describeProblemCount(cause, groups.size()), Amounts.abbreviatedList(groups)))
+    return Finding.of(
+            cause,
+            "%s: %s."
+                .formatted(
+                    describeProblemCount(cause, groups.size()), Amounts.abbreviatedList(groups)))
         // The count of discarded records has no age, so one record would leave a lasting warning.
         .withSeverity(cause == GroupProblem.RECORDS_DISCARDED ? Severity.NOTE : cause.severity())
         .since(byGroup.values().stream().flatMapToLong(each -> each.sinceMs().stream()).min())
@@ -103,7 +109,9 @@ final class SurveyFindings {
 
   /**
    * Returns the entries of missing information for the groups whose verdict is "cannot tell", and
-   * for those that were not examined. @param limit why some were not examined
+   * for those that were not examined.
+   *
+   * @param limit why some were not examined
    */
   static List<Unknown> gaps(
       Map<String, Explanation> examined, List<String> unexamined, String limit) {

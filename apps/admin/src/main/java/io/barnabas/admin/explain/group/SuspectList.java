@@ -81,7 +81,9 @@ final class SuspectList {
     if (keepsUp(each.suspect(), each.nowMs())) {
       signs.remove(Sign.UNCOMMITTED);
     }
-    if (signs.contains(Sign.REBALANCES) && histories < MAX_HISTORIES && hasNoRebalanceProblem(each)) {
+    if (signs.contains(Sign.REBALANCES)
+        && histories < MAX_HISTORIES
+        && hasNoRebalanceProblem(each)) {
       signs.remove(Sign.REBALANCES);
     }
     return each.suspect().with(signs);

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Builds the findings on how far a mirror is behind, and on what keeps it from copying. @param
- * topic the topic that is explained; empty for the whole mirror
+ * Builds the findings on how far a mirror is behind, and on what keeps it from copying.
+ *
+ * @param topic the topic that is explained; empty for the whole mirror
  */
 public record MirrorFindings(MirrorView view, Optional<String> topic) {
   private static final int MAX_DETAILS = 5;
@@ -66,8 +67,11 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             missedTombstones(),
             notCopied(),
             failingSteps(),
-            sourceFailureFinding().or(() -> failingFetches().map(it -> it.details(fetchErrors(reports)))),
-            nearRetention(TopicConfigs.read(admin, reports.allUnfencedBrokersResponded() ? lagging : List.of())),
+            sourceFailureFinding()
+                .or(() -> failingFetches().map(it -> it.details(fetchErrors(reports)))),
+            nearRetention(
+                TopicConfigs.read(
+                    admin, reports.allUnfencedBrokersResponded() ? lagging : List.of())),
             skippedRecords(),
             paused(),
             promoting())
@@ -170,7 +174,8 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             .toList();
     String what =
         "The mirror %s selects %s, but has no copy."
-            .formatted(view.name(), Amounts.abbreviatedList(notes.stream().map(Note::subject).toList()));
+            .formatted(
+                view.name(), Amounts.abbreviatedList(notes.stream().map(Note::subject).toList()));
     return findingIf(
         !notes.isEmpty(),
         Finding.of(MirrorCause.MIRROR_TOPIC_NOT_COPIED, what)

@@ -91,7 +91,10 @@ public final class ClientFindings {
     Map<String, List<Refused>> byError = new LinkedHashMap<>();
     all.forEach(
         it -> byError.computeIfAbsent(it.refusal().error(), _ -> new ArrayList<>()).add(it));
-    return byError.values().stream().limit(MAX_FINDINGS).map(ClientFindings::refusedWritesFinding).toList();
+    return byError.values().stream()
+        .limit(MAX_FINDINGS)
+        .map(ClientFindings::refusedWritesFinding)
+        .toList();
   }
 
   private static Finding refusedWritesFinding(List<Refused> alike) {

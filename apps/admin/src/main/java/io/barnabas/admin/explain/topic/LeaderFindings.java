@@ -94,7 +94,9 @@ final class LeaderFindings {
           finding.details(List.of("The election was unclean: acknowledged records may be lost."));
     }
     return !latest.event().cause().equals(Cause.Type.MAINTENANCE.name())
-            && elections.stream().map(Election::partition).anyMatch(LeaderFindings::canPreferredLeaderReturn)
+            && elections.stream()
+                .map(Election::partition)
+                .anyMatch(LeaderFindings::canPreferredLeaderReturn)
         ? finding.step(
             "The preferred leader is in the ISR. With auto.leader.rebalance.enable it leads again"
                 + " after seconds, or minutes if it keeps failing. This does it at once.",

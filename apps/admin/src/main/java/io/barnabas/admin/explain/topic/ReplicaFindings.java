@@ -128,7 +128,9 @@ public final class ReplicaFindings {
       if (replica.isInSync()) {
         Symptom symptom = replica.isLeader() ? Symptom.LEADER_REFUSES : Symptom.DELAYED;
         ofNode
-            .map(it -> caseForReplica(symptom, partition, replica, it, brokers.diskProblem(replica.node())))
+            .map(it ->
+                caseForReplica(
+                    symptom, partition, replica, it, brokers.diskProblem(replica.node())))
             .or(() -> silentLeader(partition, replica).filter(_ -> silent.contains(replica.node())))
             .ifPresent(cases::add);
         continue;
@@ -146,7 +148,8 @@ public final class ReplicaFindings {
   private static Optional<Case> silentLeader(PartitionView partition, ReplicaPosition replica) {
     return replica.isLeader()
         ? Optional.of(
-            caseForReplica(Symptom.LEADER_SILENT, partition, replica, Diagnosis.ofSilent(), Optional.empty()))
+            caseForReplica(
+                Symptom.LEADER_SILENT, partition, replica, Diagnosis.ofSilent(), Optional.empty()))
         : Optional.empty();
   }
 
@@ -232,7 +235,8 @@ public final class ReplicaFindings {
    * Adds the remedies to a finding about offline partitions: first those that lose nothing, and
    * then the unclean election of each partition.
    */
-  private static Finding withOfflineRemedies(Finding finding, List<Case> cases, BrokerStates brokers) {
+  private static Finding withOfflineRemedies(
+      Finding finding, List<Case> cases, BrokerStates brokers) {
     Case first = cases.getFirst();
     List<Integer> behind =
         first.partition().replicas().stream()

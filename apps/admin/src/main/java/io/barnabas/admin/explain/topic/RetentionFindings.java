@@ -28,8 +28,10 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Explains why retention or compaction has not removed old records yet. Partitions with the same
- * cause share a finding, which has the numbers of the largest. @param partition the partition that
- * is explained; empty for the whole topic @param nowMs the time by the leaders' clocks
+ * cause share a finding, which has the numbers of the largest.
+ *
+ * @param partition the partition that is explained; empty for the whole topic
+ * @param nowMs the time by the leaders' clocks
  */
 record RetentionFindings(
     String topic, OptionalInt partition, List<PartitionRetention> partitions, long nowMs) {
@@ -186,7 +188,9 @@ record RetentionFindings(
             .withSeverity(timestampMs - nowMs > FAR_AHEAD_MS ? Severity.WARNING : Severity.NOTE)
             .because(
                 "A record in it has the timestamp %s, which is %s in the future."
-                    .formatted(Amounts.timestampToSecond(timestampMs), Amounts.duration(timestampMs - nowMs)))
+                    .formatted(
+                        Amounts.timestampToSecond(timestampMs),
+                        Amounts.duration(timestampMs - nowMs)))
             .step(
                 "Correct the producer's timestamps, or let the leader set them.",
                 configSetCommand("message.timestamp.type=LogAppendTime"))
@@ -209,7 +213,8 @@ record RetentionFindings(
     Finding advised =
         smaller.isEmpty()
             ? finding
-            : finding.step("Roll segments sooner from now on.", configSetCommand(smaller.toArray()));
+            : finding.step(
+                "Roll segments sooner from now on.", configSetCommand(smaller.toArray()));
     return withTrim(advised, log).details(describeTrimmedRecords(log));
   }
 

@@ -66,7 +66,10 @@ public final class SetAsideFindings {
     return found.stream()
         .findFirst()
         .map(newest ->
-            (found.size() == 1 ? singleFolderFinding(newest) : multipleFoldersFinding(reports, found)).steps(steps(newest)));
+            (found.size() == 1
+                    ? singleFolderFinding(newest)
+                    : multipleFoldersFinding(reports, found))
+                .steps(steps(newest)));
   }
 
   private static Finding singleFolderFinding(Found only) {
@@ -75,7 +78,8 @@ public final class SetAsideFindings {
     return only.folder().reason().map(finding::because).orElse(finding);
   }
 
-  private static Finding multipleFoldersFinding(Map<Integer, SetAsideReport> reports, List<Found> found) {
+  private static Finding multipleFoldersFinding(
+      Map<Integer, SetAsideReport> reports, List<Found> found) {
     long total = reports.values().stream().mapToLong(SetAsideReport::total).sum();
     List<String> lines = found.stream().limit(SetAsideReport.MAX_FOLDERS).map(Found::line).toList();
     String what =

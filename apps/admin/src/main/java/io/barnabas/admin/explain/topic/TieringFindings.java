@@ -31,8 +31,9 @@ public final class TieringFindings {
   }
 
   /**
-   * Returns the findings about the tiered storage of a topic or a partition. @param partitions must
-   * not be empty
+   * Returns the findings about the tiered storage of a topic or a partition.
+   *
+   * @param partitions must not be empty
    */
   static List<Finding> of(List<TieredPartition> partitions, TopicConfigs configs, long nowMs) {
     TieringView view = TieringView.of(partitions, false);

@@ -156,10 +156,13 @@ public final class TopicExplainer {
     out.unknowns(brokers.gaps(page.missing()))
         .addGaps(
             brokers.gaps(
-                page.missing().stream().filter(it -> hasMatchingReplica(page, it.node(), _ -> true)).toList()));
+                page.missing().stream()
+                    .filter(it -> hasMatchingReplica(page, it.node(), _ -> true))
+                    .toList()));
     List<Integer> inSync =
         page.missing().stream()
-            .filter(it -> it.isSilent() && hasMatchingReplica(page, it.node(), ReplicaPosition::isInSync))
+            .filter(it ->
+                it.isSilent() && hasMatchingReplica(page, it.node(), ReplicaPosition::isInSync))
             .map(MissingNode::node)
             .toList();
     if (!inSync.isEmpty() && lacksActiveController()) {
@@ -173,7 +176,8 @@ public final class TopicExplainer {
     }
   }
 
-  private static boolean hasMatchingReplica(PartitionPage page, int node, Predicate<ReplicaPosition> condition) {
+  private static boolean hasMatchingReplica(
+      PartitionPage page, int node, Predicate<ReplicaPosition> condition) {
     return page.partitions().stream()
         .flatMap(each -> each.replicas().stream())
         .anyMatch(replica -> replica.node() == node && condition.test(replica));
@@ -258,7 +262,8 @@ public final class TopicExplainer {
         ? List.of()
         : TieringFindings.of(
             partitions,
-            TopicConfigs.read(admin, reports.allUnfencedBrokersResponded() ? List.of(topic) : List.of()),
+            TopicConfigs.read(
+                admin, reports.allUnfencedBrokersResponded() ? List.of(topic) : List.of()),
             nowMs);
   }
 

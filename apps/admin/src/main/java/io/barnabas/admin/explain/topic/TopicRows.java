@@ -29,14 +29,16 @@ import org.apache.kafka.common.errors.ApiException;
 /** A {@link TopicList} in which each topic has its worst problem. */
 public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNode> missing) {
   /**
-   * One topic in the list. @param problem its worst problem, apart from those that the counts of
-   * its partitions show
+   * One topic in the list.
+   *
+   * @param problem its worst problem, apart from those that the counts of its partitions show
    */
   public record Row(@Json.Inline TopicReport report, Optional<Finding> problem) {}
 
   /**
-   * Reads a page of topics, each with its worst problem, from all brokers. @throws RuntimeException
-   * if no broker reports; see {@link Responses#firstOrThrow}
+   * Reads a page of topics, each with its worst problem, from all brokers.
+   *
+   * @throws RuntimeException if no broker reports; see {@link Responses#firstOrThrow}
    */
   public static TopicRows read(Reports reports, TopicList.Selection selection) {
     return read(reports, selection, reports.askAll(TieringView.ALL));

@@ -17,7 +17,9 @@ final class VerdictRules {
             "A stuck group is not healthy under a new coordinator",
             "healthy although a consumer hangs",
             Mutation.replaceBody(
-                "admin.explain.group.GroupEvidence", "membersChangedMs", "return sampledSinceMs();"),
+                "admin.explain.group.GroupEvidence",
+                "membersChangedMs",
+                "return sampledSinceMs();"),
             "!features",
             "a hung consumer",
             "its coordinator moves"),
