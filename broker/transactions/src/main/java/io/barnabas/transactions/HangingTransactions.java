@@ -61,7 +61,7 @@ public final class HangingTransactions implements AutoCloseable {
   private final long maxTimeoutMs;
   private final Alarm alarm;
 
-  // Only the checking thread uses these.
+  // Only the checking thread uses these fields.
   private Set<Suspect> unknown = Set.of();
   private Optional<Map<Integer, Integer>> coordinators = Optional.empty();
 

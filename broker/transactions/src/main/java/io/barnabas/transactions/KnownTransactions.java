@@ -8,7 +8,10 @@ import org.apache.kafka.common.TopicPartition;
 /** The open transactions of all coordinators together. Thread-safe; never waits. */
 @FunctionalInterface
 public interface KnownTransactions {
-  /** A transaction as its coordinator has it. */
+  /**
+   * A transaction as its coordinator reports it, with the partitions that do not have its marker
+   * yet.
+   */
   record Known(String transactionalId, long producerId, Set<TopicPartition> partitions) {
     public Known {
       partitions = Set.copyOf(partitions);

@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
 final class ProducerIds {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerIds.class);
 
-  /** The most requests that wait for a block. Further producers must ask again. */
+  /**
+   * The limit for requests that wait for a block of producer IDs. Further requests get no ID, and
+   * their producers retry.
+   */
   private static final int MAX_WAITING = 10_000;
 
   /** The next block is requested when only this many IDs remain, a tenth of a block. */
@@ -57,7 +60,7 @@ final class ProducerIds {
   private @Nullable Range following;
   private boolean allocating;
 
-  /** The end of the newest block. Ids below it may have been given out. */
+  /** The first producer ID after the newest allocated block. Lower IDs may have been handed out. */
   private long endId;
 
   /**

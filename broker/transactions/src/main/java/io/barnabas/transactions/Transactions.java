@@ -110,15 +110,18 @@ record Transactions(
     return new NotCoordinatorException("This node coordinates no transactions");
   }
 
-  /** The {@code transaction.version} of a client, as the version of its request tells. */
+  /**
+   * Returns a client's {@code transaction.version}: 2 if its request version gives each transaction
+   * its own epoch, and otherwise 0.
+   */
   static int clientVersion(boolean hasOwnEpochs) {
     return hasOwnEpochs ? 2 : 0;
   }
 
   /**
-   * The error for a client.
+   * Translates a coordinator error to one that the client understands.
    *
-   * @param knowsFenced whether the client knows PRODUCER_FENCED; older clients get
+   * @param knowsFenced whether the client supports PRODUCER_FENCED; older clients get
    *     INVALID_PRODUCER_EPOCH
    */
   static Errors errorForClient(Errors error, boolean knowsFenced) {

@@ -1,7 +1,7 @@
 /**
- * How the partitions that a group reads are shared out among its members, as pure functions. Start
- * at {@link io.barnabas.groups.assignor.Assignor}. Promises that each partition goes to one
- * subscribed member, and to none only if no member has subscribed to its topic.
+ * Server-side assignors, which divide a group's subscribed partitions among its members as pure
+ * functions. Start at {@link io.barnabas.groups.assignor.Assignor}. Each partition of a subscribed
+ * topic goes to exactly one of its subscribers.
  */
 @NullMarked
 package io.barnabas.groups.assignor;

@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides requests to join a classic group. */
+/** Handles JoinGroup requests for classic groups in the coordinator's state machine. */
 public final class ClassicJoins {
   /**
    * The session timeout of a new member until its first join completes, after which it is removed

@@ -25,7 +25,10 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the requests of a classic group's members: SyncGroup, Heartbeat and LeaveGroup. */
+/**
+ * Handles the SyncGroup, Heartbeat and LeaveGroup requests of a classic group's members in the
+ * coordinator's state machine.
+ */
 public final class ClassicMembers {
   private final ClassicRebalance rebalance;
 

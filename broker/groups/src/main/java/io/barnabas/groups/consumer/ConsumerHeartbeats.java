@@ -28,9 +28,9 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides heartbeats of the consumer protocol. With them members join, report their subscriptions
- * and partitions, learn their assignments, and leave. A refusal is an {@link
- * org.apache.kafka.common.errors.ApiException}, and discards the whole step.
+ * Handles ConsumerGroupHeartbeat requests in the coordinator's state machine. With them members
+ * join, report their subscriptions and partitions, receive their assignments, and leave. A refusal
+ * is an {@link org.apache.kafka.common.errors.ApiException}, and discards all changes of the step.
  */
 public final class ConsumerHeartbeats {
   private final ConsumerLimits limits;

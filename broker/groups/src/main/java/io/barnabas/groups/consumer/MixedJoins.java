@@ -133,8 +133,8 @@ public final class MixedJoins {
     group =
         members.updateTargetAssignment(
             step, group, ConsumerSettings.of(image, group.id(), consumers), image);
-    // The report counts even if the member has missed a response. Otherwise the member could never
-    // reach its assignment.
+    // The member's report of owned partitions is trusted even if it has missed a response.
+    // Otherwise it could never reach its target assignment.
     OwnedPartitions ownedPartitions =
         OwnedPartitions.only(ClassicSubscription.toPartitionIds(subscription.owned(), image));
     ConsumerMember member = members.reconcile(step, group, was.id(), ownedPartitions, image);

@@ -60,7 +60,8 @@ public final class MixedMembers {
       // assignment is still valid, and it would rejoin in a loop.
     } else if (group.assignmentEpoch() > member.epoch()
         && member.current().state() != State.UNREVOKED) {
-      // A member that must give up partitions is told that first, and then joins again by itself.
+      // A member that must revoke partitions first gets its reduced assignment, and then rejoins by
+      // itself.
       step.setTimer(
           new GroupTimer.Rejoin(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());
       refusal = Errors.REBALANCE_IN_PROGRESS;

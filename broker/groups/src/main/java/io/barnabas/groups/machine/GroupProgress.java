@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** How far a group of any type has come with its rebalance. */
+/**
+ * Reads the generation, the members' settings and the rebalance progress of a group of any type,
+ * for reports.
+ */
 public final class GroupProgress {
   private GroupProgress() {}
 

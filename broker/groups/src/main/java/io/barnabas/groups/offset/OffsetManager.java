@@ -73,8 +73,8 @@ public final class OffsetManager {
         TopicIdPartition id =
             new TopicIdPartition(topic.topicId(), partition.partitionIndex(), topic.name());
         Errors error = ofTopic;
-        // An offset of a deleted topic is acknowledged and not kept. A client would repeat a
-        // refused commit, and not read on until it succeeds.
+        // An offset for a deleted topic is acknowledged but not stored. A client would retry a
+        // refused commit, and stop consuming until it succeeds.
         if (error == Errors.NONE && !ofDeleted.test(id)) {
           error = refusal.apply(id);
           error =
@@ -114,7 +114,7 @@ public final class OffsetManager {
     if (!known.get().supportsCommittedOffsets()) {
       return _ -> Errors.GROUP_ID_NOT_FOUND;
     }
-    // Old producers do not know for which member they commit.
+    // Old transactional producers send no member ID or generation, so there is nothing to check.
     return command.transaction().isPresent() && !command.namesMember()
         ? _ -> Errors.NONE
         : known.get().checkCommit(step, command);

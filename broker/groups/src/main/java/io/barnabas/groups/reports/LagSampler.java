@@ -136,7 +136,7 @@ public final class LagSampler {
     long pauseMs = MIN_PAUSE_MS;
     while (signal.sleepUnlessClosed(TimeUnit.MILLISECONDS.toNanos(pauseMs))) {
       try {
-        // A millisecond of pause for each offset keeps the cost near a thousandth of a core.
+        // Pausing one millisecond per sampled offset keeps the cost near a thousandth of a core.
         pauseMs = Math.clamp(sample(signal), MIN_PAUSE_MS, MAX_PAUSE_MS);
       } catch (ApiException e) {
         // A partition of the offsets is being loaded, so this sample is left out.

@@ -46,7 +46,7 @@ record LagSeries(
     if (count >= 2
         && sample.hasSameProgressAs(all.getLast())
         && sample.hasSameProgressAs(all.get(count - 2))) {
-      // An idle group needs only the two ends of its pause.
+      // While the lag is unchanged, only the first and the latest of the equal samples are kept.
       all.removeLast();
     } else if (count > NEWEST_SAMPLES) {
       int aging = count - NEWEST_SAMPLES;

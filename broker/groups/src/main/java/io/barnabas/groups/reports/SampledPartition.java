@@ -106,7 +106,8 @@ record SampledPartition(
     boolean hasMoved = now.offset() > seen.offset();
     long consumed = seen.offset() == NONE ? 0 : now.offset() - seen.offset();
     int late = !hasMoved ? lateCommits : isLate(now) ? lateCommits + 1 : 0;
-    // A single offset may have been a transaction marker, so the wait begins with those after it.
+    // A single unread offset may have been a transaction marker, so the waiting time starts with
+    // the records after it.
     boolean followsSingle =
         seen.offset() != NONE && seen.end() - seen.offset() == 1 && now.end() > seen.end();
     return new SampledPartition(
@@ -173,7 +174,8 @@ record SampledPartition(
     long waitedMs = seen.timeMs() - fromMs;
     long pollIntervalMs = owners.pollIntervalMs().orElse(Long.MAX_VALUE);
     if (seen.committedMs() < owners.sinceMs()) {
-      // These owners have never committed. They poll, or else they would have left by now.
+      // The current members have never committed. After max.poll.interval.ms they must be polling,
+      // or they would have left the group.
       long ownedMs = owners.sinceMs() == 0 ? waitedMs : seen.timeMs() - owners.sinceMs();
       return ownedMs > pollIntervalMs ? Course.POLLING : Course.UNPROVEN;
     }

@@ -68,7 +68,7 @@ final class Standstills {
         && seen.lastStableOffset() - seen.offset() >= MIN_UNREAD_OFFSETS
         && seen.timeMs() - unchangedSinceMs(track) >= GroupThresholds.STUCK_MS
         && restarts
-            // A new coordinator has to see one of the members fail while records wait.
+            // A new coordinator must first observe a member fail while records are unread.
             .filter(it -> unchangedSinceMs(track) <= it.firstMs() && track.sinceMs() <= it.lastMs())
             .filter(it -> isTopicStillConsumed(id, it))
             .isPresent();

@@ -160,7 +160,7 @@ public record ClassicGroup(
     OffsetCommitRequestData request = command.request();
     int named = request.generationIdOrMemberEpoch();
     if (named < 0 && is(State.EMPTY)) {
-      // A consumer that assigns its partitions itself, or an administrator.
+      // The commit comes from an admin client, or from a consumer that assigns its own partitions.
       return Errors.NONE;
     }
     if (!command.namesMember()) {

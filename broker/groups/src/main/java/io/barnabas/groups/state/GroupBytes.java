@@ -127,7 +127,7 @@ public final class GroupBytes {
     if (old != now) {
       bytes += (now == null ? 0 : of(now)) - (old == null ? 0 : of(old));
     }
-    // Histories have a budget of their own, so no command is refused for its events alone.
+    // Histories have their own heap budget, so no command is refused only because of its events.
     long ofHistory = Math.max(0, after.histories().bytes() - before.histories().bytes());
     return bytes <= 0
         ? HeapGrowth.NONE

@@ -54,7 +54,9 @@ public final class StreamsChecks {
     return tells ? request.size(new ObjectSerializationCache(), (short) 0) : 0;
   }
 
-  /** The group's id, the member's id, and the other texts of its metadata that it has sent. */
+  /**
+   * Returns the group ID, the member ID, and the other metadata strings that a heartbeat contains.
+   */
   private static Stream<String> texts(StreamsGroupHeartbeatRequestData request) {
     String host = request.userEndpoint() == null ? null : request.userEndpoint().host();
     return Stream.of(

@@ -21,9 +21,9 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 
 /**
- * Decides heartbeats of streams groups. With them members join, report their tasks, learn their
- * assignments, and leave. A refusal is an {@link org.apache.kafka.common.errors.ApiException}, and
- * discards the whole step.
+ * Handles StreamsGroupHeartbeat requests in the coordinator's state machine. With them members
+ * join, report their tasks, receive their assignments, and leave. A refusal is an {@link
+ * org.apache.kafka.common.errors.ApiException}, and discards all changes of the step.
  */
 public final class StreamsHeartbeats {
   private final StreamsLimits limits;

@@ -116,7 +116,10 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
     return group.isStopped() ? group.with(StreamsGroup.TransientState.NONE) : group;
   }
 
-  /** Removes all members, each with an epoch of its own, and returns the group without them. */
+  /**
+   * Removes all members of a streams group whose topology is replaced, with one new group epoch for
+   * each, and returns the empty group.
+   */
   StreamsGroup removeAll(GroupStep step, StreamsGroup before) {
     StreamsGroup group = before;
     for (StreamsMember member : before.members().values()) {
@@ -226,7 +229,8 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
         step,
         group.with(group.transientState().gathering(Optional.empty())),
         TaskAssignor.assign(members, tasksOf(plan), settings.standbys()),
-        // Empty targets move no tasks, so the first real ones need not wait.
+        // An empty target assignment moves no tasks, so the first real one need not wait for the
+        // assignment interval.
         plan instanceof TopicPlan.Ready ? step.nowMs() : 0);
   }
 

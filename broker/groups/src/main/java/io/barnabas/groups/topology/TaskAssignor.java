@@ -114,14 +114,16 @@ public final class TaskAssignor {
   private void assignActive(List<Task> tasks) {
     Capacity capacity = new Capacity(tasks.size(), all.size());
     Set<Task> left = new LinkedHashSet<>(tasks);
-    // By partition, so that a member that gives up tasks keeps some of each subtopology.
+    // Iterates by partition number, so that a member that loses tasks keeps some of each
+    // subtopology.
     for (Task task : byPartition(tasks)) {
       if (assignIfCapacity(capacity, task, previousOwners(task))) {
         left.remove(task);
       }
     }
     left.removeIf(task -> assignIfCapacity(capacity, task, membersWithStateOf(task)));
-    // By subtopology, so that each of them is spread over the members.
+    // The rest is assigned in subtopology order, so that each subtopology is spread over the
+    // members.
     left.forEach(task -> assignTo(task, smallest.first()));
   }
 
@@ -199,7 +201,10 @@ public final class TaskAssignor {
     return Objects.requireNonNull(byProcess.get(share.member.process()));
   }
 
-  /** Each member can take an equal part of the tasks, and some can take one more. */
+  /**
+   * Tracks the limit on active tasks per member: each can take an equal share, and as many as the
+   * remainder can take one more.
+   */
   private static final class Capacity {
     private final int forEach;
     private int forOneMore;

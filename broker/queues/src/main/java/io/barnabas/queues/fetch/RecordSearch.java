@@ -102,7 +102,8 @@ final class RecordSearch {
   void run() {
     parts.waitingFetches().increment();
     try {
-      // Otherwise the partition whose records the member has just acknowledged would always win.
+      // Waits for all partitions' confirmations first. Otherwise the partition whose records the
+      // member has just acknowledged would always be served first.
       claims.values().forEach(FetchClaim::awaitConfirmation);
       awaitMinBytes();
       claims.values().forEach(FetchClaim::joinWaitQueue);

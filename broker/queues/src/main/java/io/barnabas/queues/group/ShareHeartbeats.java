@@ -23,8 +23,8 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPart
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides the heartbeats of share groups. A refusal is an {@link ApiException}, and discards the
- * whole step.
+ * Handles ShareGroupHeartbeat requests in the coordinator's state machine. A refusal is an {@link
+ * ApiException}, and discards all changes of the step.
  */
 final class ShareHeartbeats {
   /** The shortened heartbeat interval of a member whose partitions are being initialized. */

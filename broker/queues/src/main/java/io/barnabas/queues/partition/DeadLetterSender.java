@@ -75,7 +75,8 @@ final class DeadLetterSender {
     for (List<StateRange> ranges = owner.rangesAwaitingDeadLetters();
         !ranges.isEmpty();
         ranges = owner.rangesAwaitingDeadLetters()) {
-      // Until the state is stored, a new leader may deliver the records, and a member accept them.
+      // Dead letters are written only after the archiving state is stored. Until then a new leader
+      // could redeliver the records, and a member could accept them.
       if (!writer.await(
           writer.flush(), context.world().clock().nanoTime() + MAX_PAUSE_NANOS * 30)) {
         continue;

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
  * acknowledgements.
  */
 public final class FetchClaim implements AutoCloseable {
-  /** A fetch of several partitions does not wait for a state write that is older than this. */
+  /**
+   * A fetch stops waiting for a partition's state write after this time, so that a slow share
+   * coordinator does not delay its other partitions.
+   */
   private static final long SLOW_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final SharePartition partition;

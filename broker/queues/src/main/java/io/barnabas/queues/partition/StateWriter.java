@@ -67,7 +67,7 @@ final class StateWriter {
 
   private volatile long busySinceNanos;
 
-  // Written under the monitor.
+  // Written under the monitor: the numbers of the last write begun and the last write confirmed.
   private volatile long begun;
   private volatile long confirmed;
 

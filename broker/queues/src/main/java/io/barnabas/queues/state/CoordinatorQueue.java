@@ -31,7 +31,7 @@ final class CoordinatorQueue {
   /** No further call is added to a request once it has this many state ranges. */
   private static final int MAX_RANGES_PER_REQUEST = 2_000;
 
-  /** The calls of one request. */
+  /** The calls that were sent to a broker in one request. */
   record Batch(int broker, List<StateCall> calls, long sentNanos) {}
 
   private record Kind(ApiKeys api, String group) {}

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The handlers' access to the share coordinator of this node. */
+/** Gives the request handlers access to this node's share coordinator. */
 record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, HeapAllowance heap) {
 
   /**

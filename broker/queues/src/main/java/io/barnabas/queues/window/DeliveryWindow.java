@@ -43,7 +43,10 @@ public final class DeliveryWindow {
 
   private static final int UNFINISHED_PER_LOCK = 4;
 
-  /** A delayed batch is examined again this often, as the clock or the delay may change. */
+  /**
+   * The longest wait before a batch held back by the delivery delay is checked again, because the
+   * clock or the setting may change.
+   */
   private static final long DELAY_CHECK_MS = 5_000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -67,10 +70,13 @@ public final class DeliveryWindow {
   private final StateChanges changes = new StateChanges();
   private final int stateEpoch;
 
-  /** No record from this offset on has been delivered. */
+  /** The offset from which no record has been delivered yet. */
   private long endOffset;
 
-  /** While the batch at the end offset is delayed, when to examine it again. */
+  /**
+   * The monotonic time at which the delayed batch at the end offset is checked again, or NEVER if
+   * no batch is delayed.
+   */
   private long delayedUntilMs = NEVER;
 
   /**
@@ -346,7 +352,7 @@ public final class DeliveryWindow {
     return new StateWrite(stateEpoch, leaderEpoch, start, complete, changes.drain(start));
   }
 
-  /** All records below this offset are finished. */
+  /** Returns the share partition's start offset, below which all records are finished. */
   public long startOffset() {
     return unfinished.first().map(RecordRange::first).orElse(endOffset);
   }

@@ -25,7 +25,7 @@ final class UnfinishedRanges {
   private final Map<Status, Long> records = new EnumMap<>(Status.class);
   private long totalRecords;
 
-  /** Replaces the state of the range's offsets. */
+  /** Sets the state of the range's offsets, merging it with an equal range directly before it. */
   void put(RecordRange range) {
     remove(range.first(), range.last());
     Map.Entry<Long, RecordRange> before = all.lowerEntry(range.first());

@@ -88,7 +88,10 @@ final class FetchReader {
         new FollowerFetch(broker, brokerEpoch, false));
   }
 
-  /** A reader that finds the same offsets and errors, and no records. */
+  /**
+   * Returns a copy of this reader that reports offsets and errors but reads no records, for a
+   * throttled consumer.
+   */
   FetchReader withoutRecords() {
     return new FetchReader(replicas, acls, NO_RECORDS, upTo, consumer, asks, waits);
   }
@@ -142,7 +145,10 @@ final class FetchReader {
     }
   }
 
-  /** Calls back whenever another read of a replica might find more. */
+  /**
+   * Registers a callback for whenever the replica's readable end moves: the log end offset for a
+   * follower, and the high watermark for a consumer.
+   */
   Registration listen(Replica replica, Runnable wake) {
     return upTo == ReadLimit.LOG_END ? replica.onLogEnd(wake) : replica.onHighWatermark(wake);
   }

@@ -101,8 +101,8 @@ final class FetchResult implements FetchSource.Result {
   }
 
   /**
-   * The bytes that count towards the fetch's minimum. A read that the limit has cut counts as full,
-   * because waiting would not add to it.
+   * Returns the bytes that a read counts towards the fetch's minimum. A read truncated by the size
+   * limit counts as full, because waiting would not enlarge it.
    */
   private int bytesTowardsMinimum(int index, LogSlice records) {
     return records.isCut()

@@ -128,7 +128,10 @@ final class FetchSession {
     }
   }
 
-  /** Makes the partition ready whenever its replica changes. Must be called before the read. */
+  /**
+   * Subscribes to a replica so that each of its changes marks the partition as due for a read. It
+   * must be called before the partition is read.
+   */
   void listenTo(FetchedPartition partition, Replica replica, FetchReader reader) {
     lock.lock();
     try {

@@ -112,7 +112,10 @@ final class FetchedPartition {
     }
   }
 
-  /** Tells the leader how far the follower has compacted, if it has said so. */
+  /**
+   * Passes the follower's compacted end offset to the leader's replica, if the fetch request has
+   * one.
+   */
   void reportCompactedEnd(Replica leader, int follower) {
     if (compactedEnd != CompactedEnds.NONE) {
       leader.compactedEnds().recordFollowerReport(follower, currentLeaderEpoch, compactedEnd);

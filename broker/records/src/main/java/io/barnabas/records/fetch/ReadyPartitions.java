@@ -26,7 +26,10 @@ final class ReadyPartitions {
    */
   record Taken(List<FetchedPartition.Key> keys, long changes) {}
 
-  /** Adds a partition whose replica has changed, and wakes the waiting fetch. */
+  /**
+   * Marks a partition as due for a read because its replica has changed, and wakes the waiting
+   * fetch.
+   */
   void changed(FetchedPartition.Key key) {
     Runnable wake;
     lock.lock();

@@ -43,7 +43,7 @@ public final class RefusedBatches {
 
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The last refusal of each producer in each partition, oldest first. Under the lock. */
+  /** The last refusal of each producer in each partition, oldest first. Guarded by lock. */
   private final LinkedHashMap<Key, Refused> last = new LinkedHashMap<>();
 
   /** Notes the refusal of a batch, if its producer will repeat it. */

@@ -51,7 +51,10 @@ final class VerifiedBatches {
       new IdentityHashMap<>();
   private Optional<TransactionStart> producer = Optional.empty();
 
-  /** Whether the batches are of several producers, or of none. */
+  /**
+   * Whether the request's transactional batches have differing producer IDs or epochs, or lack a
+   * producer ID.
+   */
   private boolean isMixed;
 
   VerifiedBatches(String transactionalId, int version) {

@@ -187,7 +187,8 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   /**
-   * Notes the refused reports, so that they are not repeated while their partitions stay unchanged.
+   * Remembers the directory reports that the controller refused, so that they are not repeated
+   * until their partitions change.
    */
   private void recordRefusedReports(Map<Assignment, Errors> responses) {
     if (responses.isEmpty()) {

@@ -26,7 +26,7 @@ final class AddPartitions {
     } else if (transaction.status().isEnding()) {
       step.respond(held.waiter(), PartitionsResult.refusal(Errors.CONCURRENT_TRANSACTIONS));
     } else if (asked.onlyVerifies()) {
-      // The partitions of the last transaction no longer count.
+      // If no transaction is open, the partitions of the previous one do not count as added.
       TransactionPartitions missing =
           isOpen ? asked.partitions().minus(transaction.partitions()) : asked.partitions();
       // Only clients that keep their epoch across transactions are verified. A newer coordinator
@@ -56,7 +56,8 @@ final class AddPartitions {
     }
     long currentId = known.get().currentProducer().id();
     if (currentId != producer.id()) {
-      // After a jump of the ids, InitProducer gives a successor a new id instead of the next epoch.
+      // After the producer ID counter has jumped, a new producer gets a new ID instead of the next
+      // epoch, so the old ID counts as fenced.
       return SkippedEpochsAndIds.hasJumpedBetween(producer.id(), currentId)
           ? Errors.PRODUCER_FENCED
           : Errors.INVALID_PRODUCER_ID_MAPPING;

@@ -53,7 +53,8 @@ final class InitProducer {
       step.respond(held.waiter(), ProducerResult.of(transaction.currentProducer()));
     } else if (has.isEmpty()
         && SkippedEpochsAndIds.isSkipped(transaction.currentProducer().id(), image)) {
-      // Another cluster's producer may have this id, or a living client a later epoch of it.
+      // A producer from another cluster may have this ID, or a live client may have a later epoch
+      // of it, so a new ID is assigned.
       assignProducerIdAndEpoch(step, asked, held, Optional.empty());
     } else {
       assignProducerIdAndEpoch(step, asked, held, Optional.of(transaction));
