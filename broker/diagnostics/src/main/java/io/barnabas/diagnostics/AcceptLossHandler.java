@@ -81,7 +81,10 @@ record AcceptLossHandler(Supplier<ClusterImage> images, LogDirectories directori
                         result.errorCode())));
   }
 
-  /** Empty for a request that is too large or malformed. The pipeline has refused that. */
+  /**
+   * Parses the AcceptLossRequest in a DescribeCluster request's tagged field. Returns empty if it
+   * is missing, too large or malformed; the request pipeline has already refused such a request.
+   */
   private static Optional<AcceptLossRequest> read(DescribeClusterRequestData carrier) {
     try {
       return TaggedField.OPERATION_REQUEST

@@ -103,10 +103,11 @@ public final class DiagnosticsFeature implements Feature {
   }
 
   /**
-   * Takes samples on a thread of its own, until the result is closed. Without it there is no last
-   * hour and no growth, and rates are averages since the start.
-   *
-   * @param opened completes when the node has opened its logs, which would look like growth
+   * Starts a thread that samples traffic and disk usage until the result is closed. Without
+   * sampling, reports have no samples of the last hour and no disk growth, and rates are averages
+   * since startup.
+   * @param opened completes when the node has opened its logs. Disk usage is not sampled earlier,
+   * because opening logs would appear as growth.
    */
   public AutoCloseable beginSampling(CompletableFuture<?> opened) {
     WorldThread thread =
@@ -129,7 +130,10 @@ public final class DiagnosticsFeature implements Feature {
     }
   }
 
-  /** All nodes sample at the same times, so that their charts can be added up. */
+  /**
+   * Returns the time until the next sample. Samples are aligned to multiples of the interval on the
+   * wall clock, so that the charts of all nodes can be added up.
+   */
   private long untilNextSampleNanos() {
     int intervalMs = LastHour.INTERVAL_MS;
     int leftMs = intervalMs - Math.floorMod(world.clock().wallTimeMillis(), intervalMs);

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a broker with a slow disk whether this one would do better. An idle disk proves nothing, so
- * each report follows an fsync of a new file, which is the slowest call that a log makes.
- * Thread-safe.
+ * Reports this node's disk latency to a broker with a slow disk, which uses it to decide whether
+ * this node would be a faster leader. An idle disk has no recent measurements, so each report first
+ * times an fsync of a new file, the slowest call that a log makes. Thread-safe.
  */
 final class DiskLatency {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLatency.class);
@@ -35,7 +35,9 @@ final class DiskLatency {
   private final RecentPeak probes = new RecentPeak();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Shared by all queries that arrive while it runs. Guarded by the lock. */
+  /**
+   * The latest fsync probe, which all queries that arrive while it runs share. Guarded by the lock.
+   */
   private CompletableFuture<Boolean> probe = CompletableFuture.completedFuture(false);
 
   DiskLatency(World world, LogDirectories directories) {
@@ -48,7 +50,10 @@ final class DiskLatency {
         DiskLatencyQuery.class, OperationAcl.NODES, (_, _) -> probe().thenApply(this::report));
   }
 
-  /** Completes with whether any directory could be written. */
+  /**
+   * Starts a timed fsync in each online data directory, unless such a probe is already running.
+   * Completes with whether any directory could be written.
+   */
   private CompletableFuture<Boolean> probe() {
     lock.lock();
     try {

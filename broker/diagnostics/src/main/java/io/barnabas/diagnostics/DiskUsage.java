@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
 final class DiskUsage {
   private static final Logger LOG = LoggerFactory.getLogger(DiskUsage.class);
 
-  /** As long as the default pause between retention checks, so that deletions count. */
+  /**
+   * The minimum interval between two readings of the topics' sizes. It equals the default interval
+   * of retention checks, so that the measured growth includes deletions.
+   */
   private static final long READING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final int MAX_TOPICS = 10;
@@ -47,7 +50,10 @@ final class DiskUsage {
   private final LiveSettings settings;
   private final NodeStorage storage;
 
-  /** At most two, the older first. */
+  /**
+   * The last two readings of the topics' sizes at most, the older first. Growth is measured from
+   * the older one.
+   */
   private volatile List<Reading> readings = List.of();
 
   DiskUsage(World world, LiveSettings settings, NodeStorage storage) {
@@ -56,7 +62,10 @@ final class DiskUsage {
     this.storage = storage;
   }
 
-  /** For one thread, at each sample. The node must have opened its logs. */
+  /**
+   * Records the topics' current sizes if the last reading is old enough. Called only by the
+   * sampling thread, after the node has opened its logs.
+   */
   void sample() {
     List<Reading> kept = readings;
     if (kept.isEmpty()) {
@@ -151,7 +160,10 @@ final class DiskUsage {
     long bytes(Disk disk, Path path) throws IOException;
   }
 
-  /** Leaves a disk alone that might not respond. */
+  /**
+   * Measures a disk's total or free bytes. Returns empty if that fails, and does not access a hung
+   * or failed disk, because the call might block.
+   */
   private OptionalLong space(DiskState state, Path path, Measure measure) {
     if (state == DiskState.HUNG || state == DiskState.FAILED) {
       return OptionalLong.empty();

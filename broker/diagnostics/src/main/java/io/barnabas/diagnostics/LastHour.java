@@ -32,10 +32,13 @@ final class LastHour {
   private final Counters counters;
   private final Replicas replicas;
 
-  /** Guarded by itself. Their times rise by at least one interval, which bounds their number. */
+  /**
+   * The samples of the last hour, oldest first. Their times are at least one interval apart, which
+   * bounds their number. Guarded by itself.
+   */
   private final Deque<Sample> samples = new ArrayDeque<>();
 
-  // For the sampling thread only.
+  // The totals at the previous sample. Only the sampling thread uses these three fields.
   private Optional<Totals> last = Optional.empty();
   private long[] produceBuckets = {};
   private long[] fetchBuckets = {};
@@ -46,7 +49,10 @@ final class LastHour {
     this.replicas = replicas;
   }
 
-  /** Ends an interval. The first call only begins one. For one thread. */
+  /**
+   * Records a sample of the activity since the previous call. The first call only sets the
+   * baseline. Called only by the sampling thread.
+   */
   void sample() {
     TrafficCounters traffic = replicas.traffic();
     Totals now =
@@ -66,7 +72,10 @@ final class LastHour {
     fetchBuckets = fetch;
   }
 
-  /** The counters of errors include one for NONE. */
+  /**
+   * Returns the sum of all counters of one kind, without those for the error code NONE, which count
+   * successes.
+   */
   private long count(String kind) {
     long sum = 0;
     for (Map.Entry<Counters.Name, Long> each : counters.countsOf(kind).entrySet()) {
@@ -122,7 +131,7 @@ final class LastHour {
     }
   }
 
-  /** For any thread. */
+  /** Returns the newest stored samples that match the query. May be called from any thread. */
   SamplesReport report(SamplesQuery query) {
     synchronized (samples) {
       return new SamplesReport(

@@ -11,7 +11,7 @@ import io.barnabas.reports.node.DiskState;
  * @param hungNanos a disk that has not responded for this long is hung
  */
 public record NodeStorage(Replicas replicas, LogDirectories directories, long hungNanos) {
-  /** Never waits. */
+  /** Returns whether the directory's disk is failed, hung, full or OK. Does not block. */
   DiskState stateOf(LogDirectory directory) {
     if (directory.failure().isPresent()) {
       return DiskState.FAILED;

@@ -22,7 +22,7 @@ final class RecentTraffic {
   private final Clock clock;
   private final TrafficCounters counters;
 
-  /** Oldest first. */
+  /** The last few readings of the topics' traffic counters, oldest first. */
   private volatile List<Reading> readings;
 
   RecentTraffic(Clock clock, TrafficCounters counters) {
@@ -31,11 +31,15 @@ final class RecentTraffic {
     readings = List.of(new Reading(clock.nanoTime(), Map.of()));
   }
 
-  /** For one thread, at each sample. */
+  /**
+   * Records a reading of the traffic counters and drops the oldest. Called only by the sampling
+   * thread.
+   */
   void sample() {
     List<Reading> kept = new ArrayList<>(readings);
     Reading now = read();
-    // An idle node keeps one table, not several equal ones.
+    // If nothing has changed, reuse the previous map, so that an idle node does not keep several
+    // equal ones.
     Map<String, Totals> last = kept.getLast().byTopic();
     kept.add(now.byTopic().equals(last) ? new Reading(now.atNanos(), last) : now);
     readings = List.copyOf(kept.subList(Math.max(0, kept.size() - READINGS), kept.size()));
@@ -53,7 +57,10 @@ final class RecentTraffic {
     return new Reading(clock.nanoTime(), byTopic);
   }
 
-  /** The topics that have had traffic lately. */
+  /**
+   * Returns the rates since the oldest reading by topic name, only for topics that have had traffic
+   * in that time.
+   */
   Map<String, Rates> byTopic() {
     Reading before = readings.getFirst();
     Reading now = read();
@@ -74,7 +81,10 @@ final class RecentTraffic {
     return rates;
   }
 
-  /** The counters of a topic that was deleted and created again may have begun anew. */
+  /**
+   * Returns the per-second rate between two values of a counter. A counter that has decreased is
+   * assumed to have restarted at zero, as when a topic is deleted and created again.
+   */
   private static double rate(long now, long before, long nanos) {
     return Rounding.perSecond(now >= before ? now - before : now, nanos);
   }

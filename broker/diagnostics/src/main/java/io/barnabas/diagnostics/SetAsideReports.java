@@ -46,7 +46,10 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
         Optional.of(losses(UnacceptedLoss.findIn(selected, image), showsFiles)));
   }
 
-  /** Lists the newest of some losses. */
+  /**
+   * Returns the number of unaccepted losses and the details of the newest ones.
+   * @param showsFiles whether the caller may see paths and reasons
+   */
   static Losses losses(List<UnacceptedLoss> all, boolean showsFiles) {
     return new Losses(
         all.size(),
@@ -80,7 +83,10 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
         && topics.stream().allMatch(topic -> AccessChecks.showsTopic(access, topic));
   }
 
-  /** A folder's name has no space for the end of a very long topic's name. */
+  /**
+   * Returns the topics to which a set-aside folder may belong. A very long topic name is truncated
+   * in the folder's name, so every topic with that prefix is a candidate.
+   */
   private List<String> possibleTopics(Damaged folder, String name) {
     List<String> longer =
         folder.isTopicNameTruncated()

@@ -8,7 +8,7 @@ import io.barnabas.settings.LiveSettings;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Judges partitions by one metadata image. */
+/** Counts offline, under-replicated and other unhealthy partitions, as of one metadata image. */
 final class TopicHealth {
   private final ClusterImage image;
   private final Map<String, String> defaults;

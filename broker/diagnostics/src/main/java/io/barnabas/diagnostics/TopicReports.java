@@ -60,16 +60,25 @@ record TopicReports(
     Supplier<ClusterImage> images,
     NodeStorage storage,
     RecentTraffic traffic) {
-  /** Leaves space for the rest of a report. */
+  /**
+   * The maximum JSON size of a report's list of partitions, which leaves space for the report's
+   * other fields.
+   */
   private static final int MAX_LIST_BYTES = Query.MAX_REPORT_BYTES - (16 << 10);
 
-  /** These fit into a report whatever their names, so that all nodes end at the same topic. */
+  /**
+   * The maximum number of topics in one report. So many always fit, even with the longest names, so
+   * the reports of all nodes end at the same topic.
+   */
   private static final int MAX_TOPICS = 3_000;
 
   private static final int MAX_RETENTIONS = 200;
   private static final int MAX_REASON_LENGTH = 500;
 
-  /** A disk that is slower may hold up the owner of a replica's lock. */
+  /**
+   * If a disk call has been pending for this long, a report does not wait for a replica's lock,
+   * whose holder may be blocked on that disk.
+   */
   private static final long SLOW_DISK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private record Selected(TopicImage topic, int number, PartitionImage partition) {}
@@ -229,7 +238,10 @@ record TopicReports(
         : Optional.empty();
   }
 
-  /** Reads the lower offsets first, so that they are in order although the log grows. */
+  /**
+   * Reports the offsets, size and followers of one local replica. The lower offsets are read first,
+   * so that the reported offsets are in order even while the log grows.
+   */
   private ReplicaReport report(Replica replica, UnaryOperator<String> reason) {
     LogDirectory directory = storage.directories().of(replica.log());
     long lastStableOffset = replica.lastStableOffset();

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.types.Password;
 
-/** The settings that name an outside registry. */
+/**
+ * The settings that point a node to an external schema registry, which is used instead of the
+ * built-in one.
+ */
 public final class OutsideSettings {
   private static final String PREFIX = "schema.registry.";
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
@@ -49,7 +52,7 @@ public final class OutsideSettings {
   private static final Setting<Optional<Password>> TRUST_STORE_PASSWORD =
       DECLARE.ofPassword(PREFIX + "ssl.truststore.password").doc("That file's password.");
 
-  /** For the node's catalog. */
+  /** The settings for an external registry, for the node's catalog of settings. */
   public static final Declarations ALL = DECLARE.build(OutsideSettings::check);
 
   private OutsideSettings() {}
@@ -84,7 +87,10 @@ public final class OutsideSettings {
     }
   }
 
-  /** Empty if the node names no outside registry. */
+  /**
+   * Returns the URLs, credentials and trust store of the external schema registry, or empty if none
+   * is configured.
+   */
   static Optional<OutsideAddress> address(NodeSettings settings) {
     if (settings.get(URL).isEmpty()) {
       return Optional.empty();

@@ -37,10 +37,16 @@ import org.slf4j.LoggerFactory;
 public final class SchemaRegistry implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaRegistry.class);
 
-  /** Each producer and consumer of an application may keep one open. */
+  /**
+   * The maximum number of HTTP connections to the registry. Each producer and consumer of an
+   * application may keep one open.
+   */
   private static final int MAX_CONNECTIONS = 512;
 
-  /** An operation must end within four seconds. */
+  /**
+   * How long a registry request that arrives over the Kafka protocol may wait. Such an operation
+   * must finish within four seconds.
+   */
   private static final long OPERATION_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final RegistryNode node;
@@ -113,7 +119,10 @@ public final class SchemaRegistry implements AutoCloseable {
     };
   }
 
-  /** Ends all that the follower may wait for, and only then waits for it. */
+  /**
+   * Stops the registry. The forwarder and the client are closed before the follower's thread is
+   * joined, because that thread may be waiting for them.
+   */
   @Override
   public void close() {
     follower.stop();

@@ -33,19 +33,25 @@ public final class SchemaSettings {
               "Let the schema registry take passwords and tokens over http from other machines,"
                   + " such as a proxy that terminates TLS, although all SASL listeners have TLS.");
 
-  /** For the node's catalog. */
+  /** The settings of the built-in registry, for the node's catalog of settings. */
   public static final Declarations ALL = DECLARE.build();
 
   private SchemaSettings() {}
 
-  /** Empty if the node has no registry. A node that is only a controller never has one. */
+  /**
+   * Returns the address of the registry's REST API, or empty if the node runs no registry. A node
+   * that is only a controller never runs one.
+   */
   public static Optional<ListenerAddress> listener(NodeSettings settings) {
     return settings.cluster().isBroker()
         ? ListenerAddress.parse(settings.get(LISTENER))
         : Optional.empty();
   }
 
-  /** The features with which a node registers. */
+  /**
+   * Returns the features with which the node registers: the given ones, plus the schema registry's
+   * feature if this node runs a registry.
+   */
   public static List<FeatureRange> withRegistry(NodeSettings settings, List<FeatureRange> others) {
     return listener(settings).isEmpty()
         ? others

@@ -29,7 +29,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The schema registry, and the check of produced records. While it is off, it only says so. */
+/**
+ * Connects the schema registry and the schema validation of produced records to the node. If no
+ * registry is configured, registry requests get an error that says how to enable it.
+ */
 public final class SchemasFeature implements Feature, ProduceChecks {
   private static final SchemaResponse OFF =
       new SchemaResponse(
@@ -43,9 +46,8 @@ public final class SchemasFeature implements Feature, ProduceChecks {
   private final Optional<OutsideRegistry> outside;
 
   /**
-   * Starts nothing yet.
-   *
-   * @param registry empty while it is off
+   * Creates the feature without starting anything.
+   * @param registry empty if this node runs no built-in registry
    */
   public SchemasFeature(
       World world,
@@ -58,7 +60,9 @@ public final class SchemasFeature implements Feature, ProduceChecks {
     outside = OutsideSettings.address(settings).map(address -> new OutsideRegistry(world, address));
   }
 
-  /** Empty while the registry is off. */
+  /**
+   * Returns the source of the registry's metrics, or empty if this node runs no built-in registry.
+   */
   public Optional<Supplier<SchemaStats>> stats() {
     return registry.isEmpty() ? Optional.empty() : Optional.of(registry.get().stats());
   }

@@ -82,7 +82,7 @@ public final class NodeSecurity {
     lifecycle.add("The keys of token issuers", networks.issuers().start());
   }
 
-  /** Decides on each request by the ACLs. */
+  /** Returns the component that authorizes each request by the ACLs. */
   public Admission admission() {
     return admission;
   }
@@ -100,10 +100,9 @@ public final class NodeSecurity {
   }
 
   /**
-   * Checks the credentials of HTTP clients.
-   *
-   * @param names of listeners with SASL, the preferred one first
-   * @param service completes "A sign-in to" in the log
+   * Creates the checker for the passwords and tokens of HTTP clients.
+   * @param names the SASL listeners whose users are accepted, the preferred one first
+   * @param service the service's name, which follows "A sign-in to" in log messages
    */
   public SaslLogins logins(List<String> names, String service, Supplier<ClusterImage> images) {
     SequencedMap<String, SaslServers> servers = new LinkedHashMap<>();
@@ -121,7 +120,10 @@ public final class NodeSecurity {
     return SecuritySettings.of(settings).listenersForNodes();
   }
 
-  /** The world whose network connects to other nodes, and authenticates there. */
+  /**
+   * Returns a {@code World} whose network connects to other nodes with the TLS and SASL that they
+   * require.
+   */
   public World amongNodes() {
     return networks.amongNodes();
   }
@@ -132,13 +134,16 @@ public final class NodeSecurity {
         image, SecuritySettings.of(settings).firstUsers(), world.randomness());
   }
 
-  /** Takes ACLs and the controllers' addresses from the newest image from now on. */
+  /** Starts reading ACLs and the controllers' addresses from the current metadata image. */
   public void follow(Supplier<ClusterImage> images) {
     admission.follow(images);
     networks.port().ifPresent(port -> port.follow(images));
   }
 
-  /** The APIs of security. SCRAM credentials and delegation tokens count once it has started. */
+  /**
+   * Returns the feature with the security APIs. SCRAM credentials and delegation tokens are
+   * accepted once it has started.
+   */
   public Feature feature(Controller controller, MetadataWriter writer, AuditLog audit) {
     return new SecurityFeature(world, settings, controller, writer, audit, credentials);
   }

@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Settings with which some clients could do everything, although ACLs are enforced. */
+/**
+ * Finds combinations of settings that let some clients bypass all ACLs although an authorizer is
+ * configured.
+ */
 final class SecurityGaps {
   private static final String ADVICE = "See docs/operating/security.md.";
   private static final String CLIENT_AUTH = "ssl.client.auth";
@@ -52,13 +55,16 @@ final class SecurityGaps {
             .isEmpty();
   }
 
-  /** Whether clients have listeners of their own beside this one. */
+  /** Returns whether this is the inter-broker listener and clients have other listeners. */
   private boolean isOfNodes(ListenerAddress listener) {
     return settings.listeners().size() > 1
         && listener.name().equals(settings.cluster().interBrokerListener());
   }
 
-  /** The quorum knows no ACLs, so each program that takes part in it could change all of them. */
+  /**
+   * Returns a warning if programs other than nodes can join the quorum through the controller
+   * listener. The quorum checks no ACLs, so such a program could change all of them.
+   */
   private Optional<String> exposedQuorum() {
     Optional<ListenerAddress> quorum = settings.cluster().quorumListener();
     if (!settings.cluster().hasQuorum() || quorum.isEmpty()) {

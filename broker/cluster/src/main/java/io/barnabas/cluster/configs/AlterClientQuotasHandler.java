@@ -53,7 +53,7 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
   }
 
   private static Alteration alteration(AlterClientQuotasRequestData.EntryData entry) {
-    // A name that is null stands for the default of its kind.
+    // A null name stands for the default quota of that entity type.
     Map<String, String> entity = new HashMap<>();
     entry.entity().forEach(part -> entity.put(part.entityType(), part.entityName()));
     List<Op> ops = new ArrayList<>();

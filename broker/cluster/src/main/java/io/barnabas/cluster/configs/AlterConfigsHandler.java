@@ -13,12 +13,10 @@ import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsReso
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Replaces all settings of topics, brokers, groups and subscriptions to clients' metrics. A setting
- * that the request omits returns to its default. Responds when the settings are in effect on this
- * node.
- *
+ * Handles AlterConfigs, which replaces all settings of topics, brokers, groups and client metrics
+ * subscriptions. A setting that the request omits returns to its default. Responds when the
+ * settings are in effect on this node.
  * <p>Any node accepts the settings of any broker. Kafka accepts them only at that broker.
- *
  * <p>Versions 0 to 2. Version 1 changed nothing on the wire; 2 has tagged fields.
  */
 final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
@@ -40,7 +38,7 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
         AlterConfigsHandler::toResponse);
   }
 
-  /** The settings that a request gives one resource. */
+  /** Converts one resource of an AlterConfigs request into a list of SET operations. */
   static AlteredConfigs asked(AlterConfigsResource resource) {
     List<Op> ops =
         resource.configs().stream()

@@ -14,9 +14,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * A resource of a request that changes settings, kept for the response.
- *
- * @param type as the client sent it, known or not
+ * The setting changes that an AlterConfigs or IncrementalAlterConfigs request asks for on one
+ * resource.
+ * @param type the ID of the resource type as the client sent it. The response repeats it, even if
+ * it is unknown.
  */
 record AlteredConfigs(byte type, String name, List<Op> ops) {
   ConfigResource resource() {
@@ -27,12 +28,18 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     return new Change(resource(), ops);
   }
 
-  /** A restore from tiered storage creates ACLs, so it needs permission to do that. */
+  /**
+   * Returns whether the request changes a setting that controls a restore from tiered storage. A
+   * restore creates ACLs, so such a change needs ALTER as well as ALTER_CONFIGS.
+   */
   private boolean directsRestore() {
     return ops.stream().anyMatch(op -> op.name().startsWith("remote.storage.restore."));
   }
 
-  /** The error for a client that may not do the operation on the settings; NONE if it may. */
+  /**
+   * Returns the authorization error if the client may not perform the operation on this resource's
+   * settings, or NONE if it may.
+   */
   static Errors forbidden(Access access, AclOperation operation, byte type, String name) {
     return switch (ConfigResource.Type.forId(type)) {
       case TOPIC ->
@@ -45,16 +52,14 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
               : Errors.GROUP_AUTHORIZATION_FAILED;
       case BROKER, BROKER_LOGGER, CLIENT_METRICS ->
           access.allowsOnCluster(operation) ? Errors.NONE : Errors.CLUSTER_AUTHORIZATION_FAILED;
-      // Refused for its type.
+      // The request is refused later, because its resource type is unknown.
       case UNKNOWN -> Errors.NONE;
     };
   }
 
   /**
-   * Sorts out the resources that the client may not alter.
-   *
-   * @param forbidden receives the responses for those resources
-   * @return the resources that the client may alter
+   * Returns the resources whose settings the client's ACLs allow it to alter.
+   * @param forbidden receives an authorization error for each of the other resources
    */
   static List<AlteredConfigs> allowed(
       List<AlteredConfigs> asked, Access access, List<Response> forbidden) {

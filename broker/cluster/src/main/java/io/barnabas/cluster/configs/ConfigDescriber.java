@@ -23,8 +23,8 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists settings with their values and sources, as of one image. For one response and one thread,
- * because it caches the defaults of topics.
+ * Lists settings with their values and sources for DescribeConfigs, as of one metadata image. An
+ * instance serves one response on one thread, because it caches the topic defaults.
  */
 public final class ConfigDescriber {
   private final LiveSettings settings;
@@ -114,7 +114,10 @@ public final class ConfigDescriber {
         .setDocumentation(setting.documentation());
   }
 
-  /** Only the settings that were changed for all nodes while they ran. */
+  /**
+   * Describes the dynamic cluster-wide broker defaults: only the settings that were changed for all
+   * nodes at run time.
+   */
   List<DescribeConfigsResourceResult> allNodes() {
     return settings.atStart().descriptions().all().stream()
         .flatMap(s -> changedForAll(s).stream())
@@ -160,7 +163,10 @@ public final class ConfigDescriber {
     return all;
   }
 
-  /** The values for a group without one of its own, the strongest first. */
+  /**
+   * Returns the broker settings from which a group inherits this setting if it has no value of its
+   * own, in order of precedence.
+   */
   private List<DescribeConfigsSynonym> inheritedByGroup(ConfigDef.ConfigKey key) {
     String name = GroupSettings.brokerSynonym(key.name);
     return settings
@@ -172,7 +178,10 @@ public final class ConfigDescriber {
         .orElseGet(() -> List.of(synonym(name, defaultOf(key), ConfigSource.DEFAULT_CONFIG)));
   }
 
-  /** All settings of a subscription to clients' metrics, even if it does not exist. */
+  /**
+   * Describes all settings of a client metrics subscription. If the subscription does not exist,
+   * the result has the defaults.
+   */
   List<DescribeConfigsResourceResult> clientMetrics(String name) {
     Map<String, String> own =
         image.configsOf(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name));

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Changes settings through the controller, for both APIs that do so. */
+/**
+ * Submits the setting changes of AlterConfigs and IncrementalAlterConfigs to the controller, after
+ * checking the client's ACLs.
+ */
 record ConfigWriter(
     Supplier<ClusterImage> images,
     MetadataWriter writer,

@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 
 /**
- * Describes and changes settings, the levels of loggers and client quotas.
- *
- * @param hasTlsValue whether a TLS setting of this node already has a value
+ * Registers the APIs that describe and change settings, logger levels and client quotas.
+ * @param hasTlsValue tests whether the TLS setting with the given name already has the given value
+ * on this node
  * @param topicsOfShareGroup asks the coordinator for the topics that a share group reads
  */
 public record ConfigsFeature(
@@ -43,7 +43,11 @@ public record ConfigsFeature(
         Route.forwarded(new AlterClientQuotasHandler(writer)).audited(new QuotaChanges()));
   }
 
-  /** The levels of loggers and the paths of key stores are each node's own. */
+  /**
+   * Wraps the forwarding handler with the handlers for logger levels and key store paths. These
+   * belong to each node, so they are handled before the request is forwarded to the active
+   * controller.
+   */
   private ApiHandler<IncrementalAlterConfigsRequestData> ofThisNode(
       ApiHandler<IncrementalAlterConfigsRequestData> next) {
     int nodeId = settings.atStart().nodeId();

@@ -19,10 +19,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Checks the changes of a group's settings that make brokers copy its records. Brokers write dead
- * letters with their own permissions, so the client must be allowed to do the same by itself. A
- * setting that keeps its value, or that exposes fewer records, needs no further ACL.
- *
+ * Checks the extra ACLs that a client needs to change a share group's dead letter settings. Brokers
+ * write dead letters with their own permissions, so the client must itself be allowed to read the
+ * group's records and to write to the dead letter topic. A change that keeps a value, or that
+ * exposes fewer records, needs no extra ACL.
  * @param topicsOfGroup asks a share group's coordinator for the topics that the group reads
  */
 record DeadLetterAcls(
@@ -31,9 +31,9 @@ record DeadLetterAcls(
     Function<String, CompletableFuture<Set<String>>> topicsOfGroup) {
 
   /**
-   * The refusals of the changes that the client may not make. Never fails.
-   *
-   * @param replacesAll whether a setting that is not named returns to its default
+   * Returns an error response for each group whose dead letter settings the client may not change.
+   * The future never completes exceptionally.
+   * @param replacesAll whether a setting that the request omits returns to its default
    */
   CompletableFuture<List<Response>> refusals(List<AlteredConfigs> asked, boolean replacesAll) {
     List<Response> refusals = new ArrayList<>();
@@ -109,7 +109,11 @@ record DeadLetterAcls(
         });
   }
 
-  /** A time to live turns records into dead letters that no consumer has refused. */
+  /**
+   * Returns whether the new settings put more data into the dead letter topic: they turn on the
+   * copying of records, or set or shorten the time to live. A time to live turns records into dead
+   * letters although no consumer has rejected them.
+   */
   private static boolean exposesMore(Map<String, String> before, Map<String, String> after) {
     return (copies(after) && !copies(before))
         || (!ttl(after).equals(ttl(before)) && !isLonger(ttl(after), ttl(before)));
@@ -123,7 +127,11 @@ record DeadLetterAcls(
     return own.getOrDefault(ShareGroupSettings.TTL_MS, "0").trim();
   }
 
-  /** Zero means that records never expire. Any spelling but plain digits counts as shorter. */
+  /**
+   * Returns whether {@code ttlMs} is a longer time to live than {@code thanMs}, where zero means
+   * that records never expire. Returns false for values that are not plain digits, so that the ACLs
+   * are checked.
+   */
   private static boolean isLonger(String ttlMs, String thanMs) {
     String positive = "[1-9][0-9]{0,17}";
     return ttlMs.equals("0")

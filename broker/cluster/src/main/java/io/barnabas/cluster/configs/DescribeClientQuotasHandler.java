@@ -24,8 +24,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
 /**
- * The quotas of users, clients and addresses.
- *
+ * Handles DescribeClientQuotas, which lists the quotas of users, client IDs and IP addresses.
  * <p>Versions 0 and 1. Version 1 has tagged fields.
  */
 final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequestData> {

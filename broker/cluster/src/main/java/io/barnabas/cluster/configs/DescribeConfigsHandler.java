@@ -28,13 +28,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The settings of topics, of this node, of its loggers, of groups and of subscriptions to clients'
- * metrics. The response omits the values of secrets.
- *
+ * Handles DescribeConfigs for topics, this node, its loggers, groups and client metrics
+ * subscriptions. The response omits the values of secrets.
  * <p>A resource that is named more than once is described once. Kafka describes each mention, so a
  * small request can get a huge response. For the same reason node 1 refuses the name 01, which
  * Kafka accepts.
- *
  * <p>Versions 1 to 4. Version 2 changed nothing on the wire; 3 has types and documentation; 4 has
  * tagged fields.
  */
@@ -43,7 +41,10 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
   private static final Set<Byte> OF_ANY_NAME =
       Set.of(ConfigResource.Type.GROUP.id(), ConfigResource.Type.CLIENT_METRICS.id());
 
-  /** The most such resources in one request. */
+  /**
+   * The maximum number of groups and client metrics subscriptions in one request. They are
+   * described even if they do not exist, so nothing else bounds the response.
+   */
   private static final int MAX_OF_ANY_NAME = 10_000;
 
   private static final String TOO_MANY =

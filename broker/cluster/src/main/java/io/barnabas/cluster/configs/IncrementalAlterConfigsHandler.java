@@ -38,7 +38,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
         IncrementalAlterConfigsHandler::toResponse);
   }
 
-  /** The changes that a request asks for in one resource. */
+  /** Converts one resource of an IncrementalAlterConfigs request into its list of operations. */
   static AlteredConfigs asked(AlterConfigsResource resource) {
     List<Op> ops =
         resource.configs().stream()

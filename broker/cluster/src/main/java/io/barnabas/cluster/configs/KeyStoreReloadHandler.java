@@ -11,9 +11,10 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 
 /**
- * Scripts make Kafka reload a listener's stores by setting their paths again. A node reloads
- * changed files by itself, so such a change is dropped from the request. That happens before the
- * request is forwarded, because only this node knows its paths.
+ * Removes from an IncrementalAlterConfigs request the TLS settings that it would set to their
+ * current values. Scripts send such requests to make Kafka reload a listener's key store or trust
+ * store, but a Barnabas node reloads changed files by itself. The settings are removed before the
+ * request is forwarded, because only this node has its current paths.
  */
 final class KeyStoreReloadHandler extends Handler<IncrementalAlterConfigsRequestData> {
   private final ApiHandler<IncrementalAlterConfigsRequestData> others;
@@ -21,9 +22,10 @@ final class KeyStoreReloadHandler extends Handler<IncrementalAlterConfigsRequest
   private final BiPredicate<String, String> hasTlsValue;
 
   /**
-   * Wraps the handler that checks the client's ACLs and decides the rest of the request.
-   *
-   * @param hasTlsValue whether a TLS setting of this node already has a value
+   * Creates a handler that passes the filtered request to {@code others}, which checks the client's
+   * ACLs and applies the remaining changes.
+   * @param hasTlsValue tests whether the TLS setting with the given name already has the given
+   * value on this node
    */
   KeyStoreReloadHandler(
       ApiHandler<IncrementalAlterConfigsRequestData> others,

@@ -17,11 +17,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Lists the resources that have settings: all topics and brokers, and those groups and
- * subscriptions to clients' metrics that have settings of their own.
- *
- * <p>Versions 0 and 1. Version 0 knows of subscriptions alone; 1 asks for kinds of resources, and
- * an empty list means all kinds.
+ * Handles ListConfigResources: lists all topics and brokers, and the groups and client metrics
+ * subscriptions that have settings of their own.
+ * <p>Versions 0 and 1. Version 0 lists only subscriptions; 1 names the resource types to list,
+ * where an empty list means all types.
  */
 final class ListConfigResourcesHandler extends Handler<ListConfigResourcesRequestData> {
   private static final List<ConfigResource.Type> ALL =

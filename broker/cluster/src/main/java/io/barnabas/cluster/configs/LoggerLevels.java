@@ -5,14 +5,17 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * The levels of a program's loggers, by Kafka's names. The logger factory of the program implements
- * it if they can be changed while it runs. Thread-safe.
+ * Reads and changes the log levels of this process, with Kafka's level names. The SLF4J logger
+ * factory implements this interface if levels can be changed at run time. Thread-safe.
  */
 public interface LoggerLevels {
   /** The logger from which all others inherit. */
   String ROOT = "root";
 
-  /** The level in effect of every existing logger, of their packages and of the root. */
+  /**
+   * Returns the effective level of every existing logger, of the loggers' packages and of the root
+   * logger, by name.
+   */
   Map<String, String> levels();
 
   /**

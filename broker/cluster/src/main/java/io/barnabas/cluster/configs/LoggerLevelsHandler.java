@@ -26,8 +26,8 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Changes the levels of this node's loggers itself, and leaves the settings of all other resources
- * of a request to the handler behind it. The levels last until the process ends.
+ * Applies the BROKER_LOGGER resources of an IncrementalAlterConfigs request to this node's loggers,
+ * and passes all other resources to the next handler. Changed levels last until the process ends.
  */
 final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestData> {
   private static final byte LOGGERS = ConfigResource.Type.BROKER_LOGGER.id();
@@ -42,9 +42,8 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
   private final Optional<LoggerLevels> loggers;
 
   /**
-   * Wraps the handler for all other resources.
-   *
-   * @param loggers empty if the program's loggers cannot be changed while it runs
+   * Creates a handler that passes all resources except loggers to {@code others}.
+   * @param loggers empty if log levels cannot be changed at run time
    */
   LoggerLevelsHandler(
       ApiHandler<IncrementalAlterConfigsRequestData> others,

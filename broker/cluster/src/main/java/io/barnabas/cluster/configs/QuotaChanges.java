@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists changed client quotas for the audit. */
 final class QuotaChanges implements Auditor {
-  /** More than there are kinds of quotas. */
+  /**
+   * The maximum number of quota values that one audit entry lists. It exceeds the number of quota
+   * types, so valid requests are listed in full.
+   */
   private static final int MAX_QUOTAS = 10;
 
   @Override
@@ -72,7 +75,10 @@ final class QuotaChanges implements Auditor {
     return (double) whole == op.value() ? Long.toString(whole) : Double.toString(op.value());
   }
 
-  /** A null name stands for the default quota. */
+  /**
+   * Formats one component of a quota entity for the audit log, such as "user alice". A null name
+   * stands for the default entity.
+   */
   private static String part(String type, @Nullable String name) {
     return "%s %s".formatted(type, name == null ? "(default)" : name);
   }

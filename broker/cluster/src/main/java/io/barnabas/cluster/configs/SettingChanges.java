@@ -31,14 +31,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Lists changed settings for the audit. Only a change that was made shows old and new values, and
- * never those of a password. A refused request may have a secret under any name.
- *
- * @param newest gives this node's image, which has a change once the client has its response
- * @param node knows which settings of brokers are passwords
+ * Describes setting changes for the audit log. Old and new values are shown only for successful
+ * changes, and never for passwords. A refused request shows only names, because it may contain a
+ * secret under any name.
+ * @param newest supplies this node's current metadata image, which contains a change by the time
+ * that the client gets its response
+ * @param node tells which broker settings are passwords
  */
 record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implements Auditor {
-  /** Further settings of a resource are not named. */
+  /** The maximum number of settings that an audit entry names for one resource. */
   private static final int MAX_SETTINGS = 20;
 
   private static final int MAX_VALUE_LENGTH = 100;
@@ -78,7 +79,10 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
     };
   }
 
-  /** AlterConfigs deletes the settings that it does not name. */
+  /**
+   * Returns the request's operations plus a DELETE for each existing setting that the request
+   * omits, because AlterConfigs deletes omitted settings.
+   */
   private static List<Op> withOmitted(ClusterImage before, AlteredConfigs all) {
     Set<String> omitted = new TreeSet<>(before.configsOf(all.resource()).keySet());
     all.ops().forEach(op -> omitted.remove(op.name()));
@@ -110,7 +114,10 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
     return new Change(Deed.CONFIGURE, named(resource), detail, error);
   }
 
-  /** Tools write back all settings. The few that change must come first. */
+  /**
+   * Returns whether the operation leaves the setting's value as it is. Tools write back all
+   * settings, so the audit entry lists the few changed ones first.
+   */
   private static boolean isUnchanged(ClusterImage before, ConfigResource resource, Op op) {
     return op.value().equals(value(before, resource, op));
   }
@@ -121,7 +128,7 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
     }
     String now =
         shown(op.type() == OpType.SET.id() ? op.value() : value(newest.get(), resource, op));
-    // The image does not have the levels of loggers.
+    // Logger levels are not in the metadata image, so the old level is unknown.
     return resource.type() == ConfigResource.Type.BROKER_LOGGER
         ? "%s to %s".formatted(op.name(), now)
         : "%s from %s to %s".formatted(op.name(), shown(value(before, resource, op)), now);
@@ -142,7 +149,10 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
     return value.map(text -> Printable.shortened(text, MAX_VALUE_LENGTH)).orElse(DEFAULT);
   }
 
-  /** The settings of all brokers have no name. */
+  /**
+   * Formats a resource's type and name for the audit log. An empty name, which means all brokers,
+   * is shown as "(all)".
+   */
   private static String named(ConfigResource resource) {
     String kind = resource.type().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return "%s %s".formatted(kind, resource.name().isEmpty() ? "(all)" : resource.name());

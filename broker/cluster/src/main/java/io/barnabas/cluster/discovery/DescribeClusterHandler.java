@@ -10,10 +10,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The cluster's id, its brokers and which of them is the controller.
- *
- * <p>Versions 0 to 2. Version 1 can ask for controllers instead of brokers, which only a
- * controller's own port serves; 2 can ask for fenced brokers too.
+ * Handles DescribeCluster on a broker's listener: returns the cluster ID, the brokers and the
+ * controller ID.
+ * <p>Versions 0 to 2. Version 1 can ask for controllers instead of brokers, which only the
+ * controller listener serves; 2 can ask for fenced brokers too.
  */
 public final class DescribeClusterHandler extends Handler<DescribeClusterRequestData> {
   private static final byte BROKERS = 1;

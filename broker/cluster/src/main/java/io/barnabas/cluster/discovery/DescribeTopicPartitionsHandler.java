@@ -23,12 +23,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Topics and their partitions, page by page, in the order of names and numbers.
- *
- * <p>Version 0. No topics means all.
+ * Handles DescribeTopicPartitions, which lists topics and their partitions page by page, ordered by
+ * topic name and partition number.
+ * <p>Version 0. An empty list of topics means all topics.
  */
 final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitionsRequestData> {
-  /** The most partitions of one page, even if the client wants more. */
+  /** The maximum number of partitions in one response, even if the client requests more. */
   private static final int MAX_PARTITIONS = 2000;
 
   private final ListenerView.Source views;

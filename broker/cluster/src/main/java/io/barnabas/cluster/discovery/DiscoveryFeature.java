@@ -32,13 +32,13 @@ public record DiscoveryFeature(
           .ofBoolean("auto.create.topics.enable", true)
           .doc("Create a missing topic when a client asks for it.");
 
-  /** For the node's catalog. */
+  /** The settings that this feature declares, for the node's catalog of settings. */
   public static final Declarations SETTINGS = DECLARE.build();
 
   @Override
   public List<Route<?>> routes() {
-    // A node that stands aside as a leader hides itself. Otherwise its clients would keep asking
-    // it, and it is the last to learn of new leaders.
+    // A node that refuses clients because of a hung disk omits itself from its responses. Otherwise
+    // its clients would keep asking it, and it is the last to be notified of new leaders.
     ListenerView.Source views =
         caller -> new ListenerView(images.get(), caller, replicas::refusesClientsForHungDisk);
     return List.of(

@@ -27,16 +27,15 @@ final class ListenerView {
   private final SortedMap<Integer, Broker> reachable = new TreeMap<>();
   private final SortedMap<Integer, Broker> brokers = new TreeMap<>();
 
-  /** Gives views of the newest image. */
+  /** Creates the view of the current metadata image for a client's listener. */
   @FunctionalInterface
   interface Source {
     ListenerView of(Client client);
   }
 
   /**
-   * Shows an image.
-   *
-   * @param absent the brokers to show as fenced, even if they are not
+   * Creates the view of a metadata image for the listener to which the client is connected.
+   * @param absent selects, by ID, brokers to show as fenced even if they are not
    */
   ListenerView(ClusterImage image, Client client, IntPredicate absent) {
     this.image = image;
@@ -62,7 +61,8 @@ final class ListenerView {
   }
 
   /**
-   * The console of a cluster's only broker stays at the address that it has connected to. In a
+   * Returns whether the client is the web console of the cluster's only broker, connected from the
+   * same machine. The console is given the address to which it has connected, because in a
    * container it often cannot reach the advertised one.
    */
   private boolean isOwnConsole(Client client) {
@@ -99,10 +99,10 @@ final class ListenerView {
   }
 
   /**
-   * The broker to which clients should send changes of the cluster. That is the active controller
-   * if they can reach it. Otherwise any broker will do, because all forward such requests.
-   *
-   * @param self the broker that is asked
+   * Returns the broker ID to report as the controller, to which clients send admin requests. That
+   * is the active controller if clients can reach it. Otherwise it is any reachable broker, because
+   * all brokers forward such requests.
+   * @param self the ID of the broker that is responding
    */
   int controllerId(int self) {
     int active = image.activeController().id();
@@ -136,11 +136,9 @@ final class ListenerView {
   record Broker(MetadataRecord.Endpoint endpoint, Optional<String> rack, boolean fenced) {}
 
   /**
-   * A partition.
-   *
-   * @param leader -1 if there is none that the client could reach
-   * @param offline the replicas whose brokers the client cannot reach, or whose data was found
-   *     damaged
+   * A partition as it is reported to the clients of one listener.
+   * @param leader the leader's ID, or -1 if there is no leader that the client can reach
+   * @param offline the replicas that are corrupt, or whose brokers the client cannot reach
    */
   record Shown(int index, PartitionImage state, int leader, Errors error, List<Integer> offline) {}
 }

@@ -46,7 +46,6 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   private final NodeSettings settings;
   private final TopicCreator creator;
 
-  /** Responds from the controller's image. */
   MetadataHandler(ListenerView.Source views, NodeSettings settings, TopicCreator creator) {
     super(ApiKeys.METADATA, 0, 13);
     this.views = views;
@@ -96,9 +95,9 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   }
 
   /**
-   * The sources of the topics in a response.
-   *
-   * @param operations whether the client asks for its permissions on each topic
+   * What is needed to describe topics in one Metadata response: the listener's view of the cluster,
+   * and the client's ACLs.
+   * @param operations whether the client has requested its authorized operations on each topic
    */
   private record Shown(ListenerView view, Access access, boolean operations) {
     int operationsOn(String topic) {
@@ -162,7 +161,10 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
                 .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
   }
 
-  /** Reveals nothing about a topic, not even whether it exists. */
+  /**
+   * Returns a topic entry with TOPIC_AUTHORIZATION_FAILED. It reveals nothing about the topic, not
+   * even whether it exists.
+   */
   private static MetadataResponseTopic forbidden(@Nullable String name) {
     return new MetadataResponseTopic()
         .setName(name)
@@ -232,7 +234,11 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     }
   }
 
-  /** A client of version 0 looks up the address of each broker that is named. */
+  /**
+   * Removes from a partition's replicas and ISR the brokers that the response does not list, and
+   * then reports REPLICA_NOT_AVAILABLE. A client of version 0 looks up the address of every broker
+   * that is named.
+   */
   private static void leaveOutUnknown(
       MetadataResponseData response, MetadataResponsePartition partition) {
     List<Integer> replicas = known(response, partition.replicaNodes());

@@ -35,10 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directories of this node and the size of each partition in them.
- *
- * <p>Versions 1 to 5. Version 2 has tagged fields; 3 has an error for the whole; 4 has the disk's
- * size and free space; 5 says whether a directory takes no new partitions.
+ * Handles DescribeLogDirs, which lists this node's data directories and the size of each partition
+ * in them.
+ * <p>Versions 1 to 5. Version 2 has tagged fields; 3 has a top-level error; 4 has the disk's size
+ * and free space; 5 says whether a directory is cordoned.
  */
 final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(DescribeLogDirsHandler.class);
@@ -141,7 +141,10 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
     return List.copyOf(topics.values());
   }
 
-  /** A copy lags behind the replica whose place it is to take. */
+  /**
+   * Describes the future replica of a move between data directories. Its lag is measured against
+   * the log end offset of the current replica.
+   */
   private DescribeLogDirsPartition describe(LogMove move) {
     long end = replicas.get(move.id()).map(replica -> replica.view().logEndOffset()).orElse(0L);
     return new DescribeLogDirsPartition()

@@ -37,9 +37,8 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
   private final Optional<ReplicaEndOffsets> replicas;
 
   /**
-   * Elects through the controller.
-   *
-   * @param replicas asks other brokers for the ends of their logs; empty on a standalone node
+   * Creates a handler that submits elections to the controller.
+   * @param replicas asks other brokers for their log end offsets; empty on a standalone node
    */
   ElectLeadersHandler(
       Supplier<ClusterImage> images, MetadataWriter writer, Optional<ReplicaEndOffsets> replicas) {
@@ -70,7 +69,10 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
         error -> refusal(partitions, error));
   }
 
-  /** Finds the replicas with the newest records, so that an unclean election loses the fewest. */
+  /**
+   * Asks the replicas for their log ends and compares them, so that an unclean election loses the
+   * fewest records. The result is empty for a preferred election and on a standalone node.
+   */
   private CompletableFuture<Optional<ElectLeaders.Comparison>> compare(
       ElectionType type, Optional<List<TopicPartition>> partitions) {
     if (replicas.isEmpty() || type != ElectionType.UNCLEAN) {
@@ -102,7 +104,10 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
                 .toList());
   }
 
-  /** Version 0 has no error for the whole, so each partition has it too. */
+  /**
+   * Builds a response that fails the whole request. Each partition carries the error too, because
+   * version 0 has no top-level error.
+   */
   private static ElectLeadersResponseData refusal(
       Optional<List<TopicPartition>> partitions, Errors error) {
     List<Result> results =

@@ -23,17 +23,23 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The choices of an unclean election for one waiting partition. The winner comes from the command
- * that the controller runs, whose records are applied to a private image and never committed.
- *
- * @param logs of the replicas that have reported, by their brokers
+ * Computes which replica an unclean election of one partition would choose, and what each replica
+ * would lose. The winner comes from the controller's real election command, whose records are
+ * applied to a private metadata image and never committed.
+ * @param logs the state of each replica's log by broker ID, for the replicas that have reported
  */
 record ElectionPreview(
     ClusterImage image, PartitionImage partition, Map<Integer, ReplicaLog> logs) {
-  /** Leaves space for the rest of the report. */
+  /**
+   * The maximum JSON size of the report's list of partitions, which leaves space for the report's
+   * other fields.
+   */
   private static final int MAX_LIST_BYTES = Query.MAX_REPORT_BYTES - 1_024;
 
-  /** Previews the election of partitions that exist in the image. */
+  /**
+   * Returns what an unclean election of these partitions would do, without changing anything. The
+   * partitions must exist in the image.
+   */
   static ElectionPreviewReport of(
       ClusterImage image,
       List<TopicPartition> names,
@@ -78,7 +84,10 @@ record ElectionPreview(
         .max();
   }
 
-  /** Whether another log has records of a later leader epoch at offsets that this one has too. */
+  /**
+   * Returns whether this intact log has diverged: another replica's log ends in a later leader
+   * epoch, at an offset that is not beyond this log's end.
+   */
   private boolean hasDiverged(ReplicaLog log) {
     return log.isIntact()
         && logs.values().stream()

@@ -45,7 +45,10 @@ public record ElectionReports(
         Operation.of(WaitingLeadersQuery.class, OperationAcl.BY_RESOURCE, this::waitingLeaders));
   }
 
-  /** Compares the replicas as {@link ElectLeadersHandler} does, which a standalone node skips. */
+  /**
+   * Reports what an unclean election of the queried partitions would do. Like a real election, it
+   * first requests and compares the replicas' log ends, except on a standalone node.
+   */
   CompletableFuture<ElectionPreviewReport> preview(ElectionPreviewQuery query, Call call) {
     ClusterImage image = images.get();
     List<TopicPartition> names = query.partitions();

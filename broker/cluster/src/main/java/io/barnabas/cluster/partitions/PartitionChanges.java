@@ -53,7 +53,8 @@ final class PartitionChanges implements Auditor {
       String detail = " to the directory " + Change.shortened(directory.path());
       for (var topic : directory.topics()) {
         Map<Integer, String> details = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
-        // The response does not say which of several directories counts.
+        // If a request names several directories for a partition, the response does not say which
+        // one was used.
         topic.partitions().forEach(number -> details.merge(number, detail, (_, _) -> ELSEWHERE));
       }
     }

@@ -51,7 +51,7 @@ public record PartitionsFeature(
                   + " time is 5 s, and four times as long for each further failure of that broker"
                   + " in ten minutes.");
 
-  /** For the node's catalog. */
+  /** The settings that this feature declares, for the node's catalog of settings. */
   public static final Declarations SETTINGS = DECLARE.build();
 
   @Override
@@ -64,13 +64,19 @@ public record PartitionsFeature(
         Route.betweenNodes(assignReplicasToDirs(requests)));
   }
 
-  /** A leader reports the ISR of its partitions. Version 3 has each replica's broker epoch. */
+  /**
+   * Returns the handler of AlterPartition, by which a leader asks the controller to change the ISR.
+   * Version 3 has each replica's broker epoch.
+   */
   static Handler<AlterPartitionRequestData> alterPartition(BrokerRequests requests) {
     return Handler.of(
         ApiKeys.ALTER_PARTITION, 2, 3, (request, _) -> requests.alterPartition(request));
   }
 
-  /** A broker reports in which of its log directories its replicas are. */
+  /**
+   * Returns the handler of AssignReplicasToDirs, by which a broker reports the data directory of
+   * each of its replicas.
+   */
   static Handler<AssignReplicasToDirsRequestData> assignReplicasToDirs(BrokerRequests requests) {
     return Handler.of(
         ApiKeys.ASSIGN_REPLICAS_TO_DIRS,

@@ -17,11 +17,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Gives a node that follows the quorum a vote.
- *
+ * Handles AddRaftVoter, which turns an observer of the metadata quorum into a voter.
  * <p>Versions 0 to 1. Version 1 allows a response before the change is committed, but this handler
- * always waits. The quorum ignores the addresses in the request, because it already knows the
- * node's address.
+ * always waits. The quorum ignores the addresses in the request, because it already has the node's
+ * address.
  */
 final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
   private final World world;
@@ -65,7 +64,8 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
           new Refusal(
               Errors.INVALID_REQUEST, "Add voter request didn't include the voter's endpoints"));
     }
-    // A standalone node knows no controllers. Its quorum refuses with a better reason.
+    // A standalone node has no registered controllers. Its quorum refuses the request with a
+    // clearer message.
     Set<Integer> controllers = controller.image().controllers().keySet();
     if (!controllers.isEmpty() && !controllers.contains(request.voterId())) {
       return Optional.of(
@@ -75,7 +75,8 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
                       + " process.roles, and must be running")
                   .formatted(request.voterId())));
     }
-    // The quorum could replace the old directory, but Kafka demands its removal first.
+    // The quorum could replace a voter's old directory ID, but Kafka requires the old voter to be
+    // removed first.
     boolean known =
         controller.quorumStatus().voters().stream()
             .map(QuorumStatus.Progress::member)

@@ -19,11 +19,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DescribeCluster at the controller listener: the cluster's id, its controllers and the active one.
- * Clients with {@code bootstrap.controllers} begin with it (KIP-919). As in Kafka, it needs ALTER
- * on the cluster here.
- *
- * <p>Versions 0 to 2, as {@link DescribeClusterHandler}.
+ * Handles DescribeCluster on the controller listener: returns the cluster ID, the controllers and
+ * the active controller. Clients with {@code bootstrap.controllers} send this request first
+ * (KIP-919). As in Kafka, it needs ALTER on the cluster on this listener.
+ * <p>Versions 0 to 2, like {@link DescribeClusterHandler}.
  */
 final class DescribeControllersHandler extends Handler<DescribeClusterRequestData> {
   private static final byte BROKERS = 1;

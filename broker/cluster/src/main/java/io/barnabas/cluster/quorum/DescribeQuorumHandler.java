@@ -45,7 +45,6 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
   private final NodeSettings settings;
   private final TaskBoard tasks;
 
-  /** Asks the controller's quorum. */
   DescribeQuorumHandler(Controller controller, NodeSettings settings, TaskBoard tasks) {
     super(ApiKeys.DESCRIBE_QUORUM, 0, 2);
     this.controller = controller;
@@ -75,7 +74,8 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     TasksReport own = TaskReports.of(tasks, /* keepsKafkaFiles= */ false, call.access());
     if (own.tasks().stream().anyMatch(TasksReport.Task::isFailing)
         || !own.dueCertificates().isEmpty()) {
-      // A node that is only a controller serves no queries.
+      // A node that is only a controller serves no queries, so its failing tasks and expiring
+      // certificates are reported in this response.
       TaggedField.CONTROLLER_TASKS.put(response, Json.bytesOf(own));
     }
     call.respond(response);
@@ -145,7 +145,10 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
             member.directoryId().getLeastSignificantBits());
   }
 
-  /** Kafka tells the addresses of voters only. */
+  /**
+   * Returns the addresses of the quorum's voters for the response. As in Kafka, observers are left
+   * out.
+   */
   private static NodeCollection nodes(QuorumStatus status, int version) {
     return nodes(
         status.voters().stream()

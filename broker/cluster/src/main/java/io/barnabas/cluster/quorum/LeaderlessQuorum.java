@@ -35,10 +35,9 @@ public final class LeaderlessQuorum {
       new AtomicReference<>();
 
   /**
-   * This node's view of the quorum.
-   *
-   * @param error the reason why the node has no better response
-   * @param sentence that reason for a person
+   * What this node can report about the quorum while it cannot ask an active controller.
+   * @param error the error code of the response
+   * @param sentence the error message, which explains the situation to an operator
    * @param epoch the epoch of the quorum's last leader; -1 if the node belongs to no cluster yet
    */
   public record Known(Errors error, String sentence, int epoch, List<Voter> voters) {
@@ -47,16 +46,15 @@ public final class LeaderlessQuorum {
     }
   }
 
-  /** For any node, voter or not. */
   public LeaderlessQuorum(World world, int nodeId) {
     this.world = world;
     this.nodeId = nodeId;
   }
 
   /**
-   * The node ids of the voters that this node can reach, including its own. Requests that come at
-   * the same time get the result of one search, so that many requests make no more connections than
-   * one. Never waits.
+   * Tries to connect to each voter, and completes with the IDs of the reachable ones, including
+   * this node if it is a voter. Concurrent calls share one probe, so that many requests do not open
+   * more connections than one. Does not block.
    */
   CompletableFuture<Set<Integer>> reachable(Known known) {
     CompletableFuture<Set<Integer>> search = new CompletableFuture<>();
@@ -102,7 +100,7 @@ public final class LeaderlessQuorum {
     return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
 
-  /** The response, once it is known which voters can be reached. */
+  /** Probes which voters are reachable, and then completes with the DescribeQuorum response. */
   CompletableFuture<ApiMessage> response(Known known, short version) {
     return reachable(known).thenApply(found -> response(known, found, version));
   }

@@ -23,17 +23,17 @@ final class MembershipHandlers {
   private MembershipHandlers() {}
 
   /**
-   * A broker joins the cluster. Version 1 has migrating brokers, of which there are none any more;
-   * 2 has log directories; 3 has the previous epoch, if the broker stopped cleanly; 4 allows
-   * features to begin at level 0.
+   * Returns the handler of BrokerRegistration, by which a broker joins the cluster. Version 1 has a
+   * flag for ZooKeeper migration, which no longer exists; 2 has log directories; 3 has the previous
+   * epoch, if the broker stopped cleanly; 4 allows features to begin at level 0.
    */
   static Handler<BrokerRegistrationRequestData> registerBroker(MembershipRequests members) {
     return Handler.of(ApiKeys.BROKER_REGISTRATION, 0, 4, (request, _) -> members.register(request));
   }
 
   /**
-   * A broker reports its state. Version 1 has failed log directories; 2 has cordoned ones, which
-   * take no new partitions.
+   * Returns the handler of BrokerHeartbeat, by which a broker reports its state. Version 1 has
+   * failed log directories; 2 has cordoned ones.
    */
   static Handler<BrokerHeartbeatRequestData> heartbeat(MembershipRequests members) {
     return Handler.of(
@@ -44,13 +44,19 @@ final class MembershipHandlers {
             members.heartbeat(request, OptionalLong.of(call.client().connectionId())));
   }
 
-  /** A controller makes itself known to the active one. */
+  /**
+   * Returns the handler of ControllerRegistration, by which a controller registers with the active
+   * controller.
+   */
   static Handler<ControllerRegistrationRequestData> registerController(MembershipRequests members) {
     return Handler.of(
         ApiKeys.CONTROLLER_REGISTRATION, 0, 0, (request, _) -> members.registerController(request));
   }
 
-  /** Takes a broker that is gone out of the cluster for good. */
+  /**
+   * Returns the handler of UnregisterBroker, which permanently removes the registration of a
+   * stopped broker.
+   */
   static Handler<UnregisterBrokerRequestData> unregisterBroker(Controller controller) {
     return Handler.of(
         ApiKeys.UNREGISTER_BROKER,
@@ -64,7 +70,10 @@ final class MembershipHandlers {
                         .setErrorMessage(error.message())));
   }
 
-  /** Removes the registration of a controller that is gone (KIP-1312). */
+  /**
+   * Returns the handler of UnregisterController, which removes the registration of a stopped
+   * controller (KIP-1312).
+   */
   static Handler<UnregisterControllerRequestData> unregisterController(Controller controller) {
     return Handler.of(
         ApiKeys.UNREGISTER_CONTROLLER,

@@ -38,7 +38,7 @@ public record QuorumFeature(
                   + " release. -1 leaves it to `barnabas cluster features`. The time begins again"
                   + " when another controller becomes active.");
 
-  /** For the node's catalog. */
+  /** The settings that this feature declares, for the node's catalog of settings. */
   public static final Declarations SETTINGS = DECLARE.build();
 
   @Override

@@ -19,16 +19,18 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks the active controller to describe the quorum. Without an active controller, responds with
- * this node's own view, so that an operator can ask any surviving node. Clients ask again then.
- *
- * <p>Versions 0 to 2, as {@link DescribeQuorumHandler}.
+ * Forwards DescribeQuorum to the active controller. If there is none, responds with a retriable
+ * error and this node's own view of the quorum, so that an operator can ask any surviving node.
+ * <p>Versions 0 to 2, like {@link DescribeQuorumHandler}.
  */
 final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> {
   /** The pause between two checks that the quorum still has a leader. */
   private static final long PAUSE_NANOS = 200_000_000;
 
-  /** Ends the checks if a defect has closed the call, which leaves it without a response. */
+  /**
+   * The maximum number of leader checks for one request. It ends the checks if a bug has closed the
+   * call without a response.
+   */
   private static final int MAX_CHECKS = 300;
 
   private final World world;
@@ -83,12 +85,20 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
     return controller.leadership().leaderId().isEmpty();
   }
 
-  /** Checks the leader at intervals, until the request has a response. */
+  /**
+   * Schedules the next check that the quorum's leader is still reachable while a forwarded request
+   * is pending.
+   * @param left the number of checks that may still be made
+   */
   private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> result, int left) {
     Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, result, left));
   }
 
-  /** Probes the leader, because an observer is not told when its leader is gone. */
+  /**
+   * Probes the quorum's leader, and responds with this node's own view if the leader is
+   * unreachable. Otherwise schedules another check. The probe is needed because an observer is not
+   * notified when its leader fails.
+   */
   private void lookForLeader(Call call, CompletableFuture<ApiMessage> result, int left) {
     if (result.isDone() || left == 0) {
       return;

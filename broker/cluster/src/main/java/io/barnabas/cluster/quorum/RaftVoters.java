@@ -20,7 +20,10 @@ final class RaftVoters {
 
   private RaftVoters() {}
 
-  /** The reason to refuse a request before the quorum sees it, if there is one. */
+  /**
+   * Validates an AddRaftVoter or RemoveRaftVoter request before it is passed to the quorum. Returns
+   * the error, or empty if the request may proceed.
+   */
   static Optional<Refusal> refusal(
       Controller controller,
       @Nullable String clusterId,
@@ -50,7 +53,7 @@ final class RaftVoters {
     return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
   }
 
-  /** Responds once the change is known. */
+  /** Sends the response when the change of the voters has succeeded or failed. */
   static void respond(
       Call call, CompletableFuture<Void> change, BiFunction<Errors, String, ApiMessage> response) {
     CompletableFuture<Void> _ =

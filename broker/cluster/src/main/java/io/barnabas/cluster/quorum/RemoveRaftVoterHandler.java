@@ -14,13 +14,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Takes a node's vote away. The node is an observer from then on. A leader hands over before it is
- * removed.
- *
+ * Handles RemoveRaftVoter, which turns a voter into an observer. If the voter is the quorum's
+ * leader, it transfers leadership before it is removed.
  * <p>Version 0.
  */
 final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {
-  /** The request has no time-out of its own. */
+  /** How long the handler waits for the removal, since RemoveRaftVoter has no timeout field. */
   private static final int TIMEOUT_MS = 30_000;
 
   private final World world;

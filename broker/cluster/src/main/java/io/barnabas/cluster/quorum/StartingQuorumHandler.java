@@ -8,18 +8,17 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Tells how far the start of this node has come, before it serves anything else.
- *
- * <p>Versions 0 to 2, as {@link DescribeQuorumHandler}.
+ * Serves DescribeQuorum while the node is still starting and serves no other requests. The response
+ * says how far startup has come.
+ * <p>Versions 0 to 2, like {@link DescribeQuorumHandler}.
  */
 public final class StartingQuorumHandler extends Handler<DescribeQuorumRequestData> {
   private final LeaderlessQuorum quorum;
   private final Supplier<LeaderlessQuorum.Known> known;
 
   /**
-   * Responds from the node's view at the time of each request.
-   *
-   * @param known must not wait
+   * Creates a handler that responds with the node's current view of the quorum.
+   * @param known called for each request; must not block
    */
   public StartingQuorumHandler(LeaderlessQuorum quorum, Supplier<LeaderlessQuorum.Known> known) {
     super(ApiKeys.DESCRIBE_QUORUM, 0, 2);

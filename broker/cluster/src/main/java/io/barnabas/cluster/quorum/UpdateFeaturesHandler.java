@@ -18,11 +18,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Changes the levels of features, all or none.
- *
- * <p>Versions 0 to 2. Version 0 can only raise levels, as with Kafka, which does not look at its
- * flag for the other direction; 1 has kinds of changes and can ask without changing anything; 2 has
- * no result for each feature.
+ * Handles UpdateFeatures, which changes feature levels atomically.
+ * <p>Versions 0 to 2. Version 0 can only raise levels, because Kafka ignores its downgrade flag
+ * too; 1 has upgrade types and validate-only requests; 2 has no result for each feature.
  */
 final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
   private static final int NO_RESULTS = 2;

@@ -6,27 +6,33 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A client's state between two requests for telemetry. It refuses requests that come too early, by
- * Apache Kafka's rules. For one thread at a time.
+ * The telemetry state of one client instance (KIP-714). It applies Apache Kafka's rules to throttle
+ * requests that come too early. Not thread-safe.
  */
 final class ClientInstance {
-  /** Kafka forgets a client no earlier. */
+  /** The minimum time for which an idle client's state is kept, as in Kafka. */
   private static final long LEAST_KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int KEPT_INTERVALS = 3;
 
-  /** More than any interval, so that a first request is never too early. */
+  /**
+   * How far in the past a new client's last request is assumed to be. It exceeds any push interval,
+   * so that a first request is never throttled.
+   */
   private static final long LONG_AGO_NANOS = TimeUnit.DAYS.toNanos(1);
 
   private final Wanted wanted;
 
-  /** The time of the last request that was not early. */
+  /** The time of the client's last request that was not throttled. */
   private long lastNanos;
 
-  /** Whether the client has asked since its last push. */
+  /** Whether the client has sent GetTelemetrySubscriptions since its last push. */
   private boolean hasAsked;
 
-  /** Whether the last push got an error after which the client must ask again at once. */
+  /**
+   * Whether the last push got an error that requires the client to fetch its subscription again,
+   * which is then not throttled.
+   */
   private boolean mustAsk;
 
   private boolean isTerminating;
@@ -40,12 +46,15 @@ final class ClientInstance {
     return wanted;
   }
 
-  /** Whether the node may forget the client. */
+  /** Returns whether the client has been idle for so long that its state may be discarded. */
   boolean isGone(long nowNanos) {
     return nowNanos - lastNanos > keptNanos();
   }
 
-  /** For how long the client counts as running after a request. */
+  /**
+   * Returns how long the client's state is kept after its last request: three push intervals, but
+   * at least a minute.
+   */
   long keptNanos() {
     return Math.max(LEAST_KEPT_NANOS, KEPT_INTERVALS * intervalNanos());
   }
@@ -80,7 +89,8 @@ final class ClientInstance {
     if (isTerminating) {
       return Errors.INVALID_REQUEST;
     }
-    // Clients send their first push at a random time, half an interval or more after asking.
+    // The first push after a subscription request is not throttled, because clients send it at a
+    // random time, as early as half an interval later.
     if (hasAsked || !isEarly(nowNanos)) {
       lastNanos = nowNanos;
       hasAsked = false;

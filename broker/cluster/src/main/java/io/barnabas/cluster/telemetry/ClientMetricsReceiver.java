@@ -4,15 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.InvalidRecordException;
 
-/** Takes the metrics that clients push. Thread-safe; must not wait. */
+/**
+ * Receives the metrics that clients push (KIP-714). Implementations must be thread-safe and must
+ * not block.
+ */
 @FunctionalInterface
 public interface ClientMetricsReceiver {
   /**
-   * Replaces all metrics of a client.
-   *
-   * @param metrics a message MetricsData of OpenTelemetry; not to be kept
-   * @param isWanted by the name of a metric; the others are dropped
-   * @param forNanos the time after which the client is gone, unless it pushes again
+   * Replaces all stored metrics of a client with those of a new push.
+   * @param metrics a serialized OpenTelemetry MetricsData message; the buffer must not be retained
+   * @param isWanted selects by name the metrics to keep
+   * @param forNanos how long the metrics are kept unless the client pushes again
    * @throws InvalidRecordException if the message is malformed
    */
   void receive(PushingClient client, ByteBuffer metrics, Predicate<String> isWanted, long forNanos);

@@ -13,28 +13,29 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Tells clients which metrics to push and how often, and refuses other pushes. Thread-safe. */
 public final class ClientTelemetry {
-  /** As many as Apache Kafka remembers. A client that is forgotten goes on like a new one. */
+  /**
+   * The maximum number of clients whose state is kept, as in Apache Kafka. An evicted client is
+   * treated as a new one.
+   */
   private static final int MAX_INSTANCES = 16_384;
 
-  /** Each client has a list that refers to its subscribed names. All lists take up to 2 MB. */
+  /**
+   * The maximum total number of entries in all clients' lists of subscribed metric names. It limits
+   * these lists to 2 MB.
+   */
   private static final int MAX_LISTED_NAMES = 500_000;
 
   private final Clock clock;
   private final Supplier<ClusterImage> image;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
-  /** The clients, the one with the oldest request first. */
+  // The following fields are guarded by the lock.
+  /** The state of each client by instance ID, with the least recently used first. */
   private final Map<Uuid, ClientInstance> instances = new LinkedHashMap<>(16, 0.75f, true);
 
   private ClusterImage seen;
   private Subscriptions subscriptions;
 
-  /**
-   * Knows no client yet.
-   *
-   * @param image has the subscriptions
-   */
   public ClientTelemetry(Clock clock, Supplier<ClusterImage> image) {
     this.clock = clock;
     this.image = image;
@@ -44,9 +45,9 @@ public final class ClientTelemetry {
 
   /**
    * The metrics that a client must push, and how often.
-   *
-   * @param id changes with the other two; the same at all nodes
-   * @param metrics the prefixes of the names; {@code *} alone stands for all
+   * @param id the subscription ID. It changes when the metrics or the interval change, and is the
+   * same on all nodes.
+   * @param metrics the prefixes of the metric names; a single {@code *} means all metrics
    */
   public record Wanted(int id, List<String> metrics, int intervalMs) {
     /** Whether the subscriptions ask for the metric of this name. */
@@ -57,20 +58,18 @@ public final class ClientTelemetry {
   }
 
   /**
-   * A push without its metrics.
-   *
-   * @param subscriptionId the id of the {@link Wanted} that the client follows
-   * @param isTerminating whether it is the client's last
-   * @param isPackingKnown whether this node knows its compression
-   * @param isTooLarge whether there are more bytes than allowed
+   * The properties of a PushTelemetry request that decide whether it is accepted.
+   * @param subscriptionId the ID of the subscription that the client is using
+   * @param isTerminating whether this is the client's last push
+   * @param isPackingKnown whether this node supports the compression type
+   * @param isTooLarge whether the metrics exceed {@code telemetry.max.bytes}
    */
   public record Push(
       int subscriptionId, boolean isTerminating, boolean isPackingKnown, boolean isTooLarge) {}
 
   /**
-   * The outcome of a request.
-   *
-   * @param wanted counts if there is no error
+   * The outcome of a GetTelemetrySubscriptions request.
+   * @param wanted the client's subscription; meaningful only if there is no error
    */
   public record Response(Errors error, Wanted wanted) {}
 
@@ -109,7 +108,8 @@ public final class ClientTelemetry {
     if (newest.configs() != seen.configs()) {
       Subscriptions present = subscriptions.in(newest);
       if (present != subscriptions) {
-        // Each client begins anew, and none keeps the names of former subscriptions in the heap.
+        // Discard all clients' state, so that none keeps the metric names of old subscriptions in
+        // the heap.
         instances.clear();
         subscriptions = present;
       }
@@ -125,7 +125,10 @@ public final class ClientTelemetry {
     return added;
   }
 
-  /** Forgets the oldest clients if they are gone, or to free space for a new one. */
+  /**
+   * Evicts the least recently used clients while they have expired, or while there is no space for
+   * a new client.
+   */
   private void forget(long now) {
     int most = Math.min(MAX_INSTANCES, MAX_LISTED_NAMES / Math.max(1, subscriptions.names()));
     Iterator<ClientInstance> oldest = instances.values().iterator();

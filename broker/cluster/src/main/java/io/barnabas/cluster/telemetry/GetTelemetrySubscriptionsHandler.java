@@ -14,14 +14,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
- * Tells a client which of its metrics to push, and how often. Gives it an id if it has none.
- *
- * <p>Version 0. Kafka asks for the growth of counters since the last push, for its plugins. The
- * page of metrics needs whole values, which are right also after a client has pushed to another
- * node for a while.
+ * Handles GetTelemetrySubscriptions: tells a client which metrics to push and how often, and
+ * assigns it an instance ID if it has none.
+ * <p>Version 0. Kafka requests deltas for its plugins. Barnabas requests cumulative values, because
+ * its metrics page needs totals that stay correct after a client has pushed to another node for a
+ * while.
  */
 final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscriptionsRequestData> {
-  /** Clients use the first one that they know. */
+  /**
+   * The compression types accepted for pushed metrics, in order of preference. A client uses the
+   * first that it supports.
+   */
   private static final List<Byte> COMPRESSIONS =
       List.of(
           CompressionType.ZSTD.id,

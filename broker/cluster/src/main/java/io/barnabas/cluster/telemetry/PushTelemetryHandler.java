@@ -23,17 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the metrics of a client, as far as a subscription asks for them.
- *
- * <p>Version 0. If the metrics unpack to more than {@code telemetry.max.bytes}, Kafka 4.4.0 returns
- * INVALID_RECORD, after which a client never pushes again. Here the error is TELEMETRY_TOO_LARGE,
- * after which it goes on.
+ * Handles PushTelemetry: passes a client's subscribed metrics to the receiver.
+ * <p>Version 0. If the metrics decompress to more than {@code telemetry.max.bytes}, Kafka 4.4.0
+ * returns INVALID_RECORD, after which a client never pushes again. Barnabas returns
+ * TELEMETRY_TOO_LARGE, after which the client continues.
  */
 final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(PushTelemetryHandler.class);
 
   /**
-   * The log has one line for each address in this time, for up to {@link #MAX_ADDRESSES} addresses.
+   * Unreadable metrics are logged at most once in this interval for each client address, for up to
+   * {@link #MAX_ADDRESSES} addresses.
    */
   private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -45,9 +45,8 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
   private final RareLog unreadable;
 
   /**
-   * Passes good metrics on.
-   *
-   * @param maxBytes the limit for a push, both packed and unpacked
+   * Creates a handler that passes valid metrics to the receiver.
+   * @param maxBytes the maximum size of a push, both before and after decompression
    */
   PushTelemetryHandler(
       Clock clock, int maxBytes, ClientTelemetry telemetry, ClientMetricsReceiver receiver) {
@@ -98,7 +97,10 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
     }
   }
 
-  /** A log line about metrics that cannot be read; empty if there was one lately. */
+  /**
+   * Returns the log message for a client's unreadable metrics, or empty if one was logged recently
+   * for the same address.
+   */
   Optional<String> complaint(Client client, InvalidRecordException reason) {
     return unreadable.isDue(client.remoteAddress().getHostString())
         ? Optional.of(

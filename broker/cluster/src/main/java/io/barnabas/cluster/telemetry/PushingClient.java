@@ -9,10 +9,9 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A client, as its requests describe it.
- *
+ * The identity of a client that sends telemetry requests, against which subscriptions are matched.
  * @param instanceId unique among all clients; a client keeps it for as long as it runs
- * @param clientId the name that the application gave it
+ * @param clientId the {@code client.id} that the application has set
  */
 public record PushingClient(
     Uuid instanceId, String clientId, ClientSoftware software, InetSocketAddress address) {

@@ -29,7 +29,10 @@ final class Subscriptions {
     return new Subscriptions(settings(image));
   }
 
-  /** The subscriptions in another image; this object if they are the same. */
+  /**
+   * Returns the subscriptions in a newer metadata image, or this same object if they have not
+   * changed.
+   */
   Subscriptions in(ClusterImage image) {
     Map<String, Map<String, String>> now = settings(image);
     return now.equals(settings) ? this : new Subscriptions(now);
@@ -47,7 +50,10 @@ final class Subscriptions {
     return found;
   }
 
-  /** The most names that one client can be asked for. */
+  /**
+   * Returns the number of metric names in all subscriptions, which is the most that one client can
+   * be asked for.
+   */
   int names() {
     return all.stream().mapToInt(each -> each.metrics().size()).sum();
   }

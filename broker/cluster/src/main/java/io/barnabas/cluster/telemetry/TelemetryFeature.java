@@ -35,7 +35,7 @@ public record TelemetryFeature(
               "The most metrics that a client may push at once, both before and after"
                   + " decompression.");
 
-  /** For the node's catalog. */
+  /** The settings that this feature declares, for the node's catalog of settings. */
   public static final Declarations SETTINGS = DECLARE.build();
 
   @Override

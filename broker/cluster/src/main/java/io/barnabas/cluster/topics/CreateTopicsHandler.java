@@ -49,7 +49,6 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   private final Quotas quotas;
   private final Randomness randomness;
 
-  /** Creates through the controller. */
   CreateTopicsHandler(
       Supplier<ClusterImage> images,
       MetadataWriter writer,

@@ -42,13 +42,19 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   /** The client ID of {@code barnabas topics delete}, which needs --force for an internal topic. */
   private static final String OWN_TOOL = "barnabas-cli";
 
-  /** What the client's permissions make of a topic that it has named. */
+  /** The result of the ACL check for one topic of a DeleteTopics request. */
   private enum Verdict {
     ALLOWED,
-    /** It is invalid or does not exist, and the client is not known to have the permission. */
+    /**
+     * The topic is invalid or does not exist, and the client is not known to have permission to
+     * delete it.
+     */
     UNKNOWN,
     FORBIDDEN,
-    /** The response reveals neither the name behind an id nor whether a name exists. */
+    /**
+     * The client may not describe the topic, so the response reveals neither the name behind an ID
+     * nor whether a name exists.
+     */
     HIDDEN
   }
 
@@ -57,7 +63,6 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   private final NodeSettings settings;
   private final Quotas quotas;
 
-  /** Deletes through the controller. */
   DeleteTopicsHandler(
       Supplier<ClusterImage> images, MetadataWriter writer, NodeSettings settings, Quotas quotas) {
     super(ApiKeys.DELETE_TOPICS, 1, 6);
@@ -99,7 +104,8 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
         case HIDDEN -> forbidden.add(forbidden(topic, image, false));
       }
     }
-    // By this image: in the controller's next one they may exist, and would be deleted.
+    // Compute these errors from the local image. In the controller's next image the topics may
+    // exist, and would be deleted without authorization.
     List<DeleteTopics.TopicResult> notFound = new DeleteTopics(unknown).decide(image, 0).response();
     MutationQuota quota = new MutationQuota(quotas, call, STRICT_SINCE);
     Futures.respond(
@@ -113,7 +119,8 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
             with(forbidden, toResponse(concat(results, notFound)))
                 .setThrottleTimeMs(quota.throttleTimeMs()),
         error ->
-            // A time-out would say that a topic may be deleted, although nothing tried that.
+            // Unknown topics keep their own error. A timeout would suggest that they may have been
+            // deleted, although that was never attempted.
             error == Errors.NOT_CONTROLLER
                 ? with(forbidden, refusal(concat(allowed, unknown), error))
                 : with(
@@ -156,7 +163,11 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     return mayDelete ? Verdict.ALLOWED : Verdict.FORBIDDEN;
   }
 
-  /** A node replaces such a topic if an earlier release has created it like a client's. */
+  /**
+   * Returns whether the topic holds the state of transactions or share groups, and so is protected
+   * from deletion. A topic that an earlier release created with unsafe settings is not protected,
+   * because a node replaces it.
+   */
   private static boolean holdsNeededState(Named topic, ClusterImage image) {
     return switch (name(topic, image).filter(image.topicIds()::containsKey).orElse("")) {
       case Topic.TRANSACTION_STATE_TOPIC_NAME -> !TransactionTopic.existsWithUnsafeSettings(image);

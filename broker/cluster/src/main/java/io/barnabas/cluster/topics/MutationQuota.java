@@ -11,9 +11,9 @@ import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Charges one request to its client's quota of created and deleted partitions. In new versions of
- * the APIs the request is refused while the client owes time. Clients that send old versions do not
- * know that error: their request is carried out, and they have to pause.
+ * Charges one request to its client's quota of created and deleted partitions. In newer API
+ * versions the request is refused with THROTTLING_QUOTA_EXCEEDED while the quota is exceeded. Older
+ * versions lack that error, so the request is executed and the client is throttled afterwards.
  */
 final class MutationQuota implements PartitionQuota {
   private final Optional<Quota> quota;
@@ -22,9 +22,8 @@ final class MutationQuota implements PartitionQuota {
   private volatile long owedNanos;
 
   /**
-   * For the request of a call.
-   *
-   * @param strictSince the first version of the API whose clients know the error
+   * Looks up the controller mutation quota of the call's client.
+   * @param strictSince the first version of the API that supports THROTTLING_QUOTA_EXCEEDED
    */
   MutationQuota(Quotas quotas, Call call, int strictSince) {
     quota = quotas.find(QuotaKind.CONTROLLER_MUTATION, call);

@@ -30,7 +30,7 @@ public record TopicsFeature(
               "Whether topics can be deleted. The active controller decides, so give all"
                   + " controllers the same value.");
 
-  /** For the node's catalog. */
+  /** The settings that this feature declares, for the node's catalog of settings. */
   public static final Declarations SETTINGS = DECLARE.build();
 
   @Override

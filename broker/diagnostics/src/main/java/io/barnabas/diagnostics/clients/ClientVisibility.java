@@ -17,10 +17,11 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * What one caller may see of the table of clients. Names need Describe on their resource, also for
- * the caller's own clients: a client that asks by topic id has not given the name.
- *
- * @param seesCluster whether it has Describe on the cluster, which also allows to describe ACLs
+ * Filters the client table by what one caller's ACLs allow it to see. A resource's name needs
+ * DESCRIBE on that resource, even for the caller's own clients, because a client that asks by topic
+ * ID may not know the name.
+ * @param seesCluster whether the caller has DESCRIBE on the cluster, which also allows it to
+ * describe ACLs
  */
 record ClientVisibility(String principal, Access access, boolean seesCluster) {
   static ClientVisibility of(Call call) {
@@ -46,7 +47,10 @@ record ClientVisibility(String principal, Access access, boolean seesCluster) {
     return topics.stream().filter(each -> AccessChecks.showsTopic(access, each.topic())).toList();
   }
 
-  /** The message may repeat the name of the resource. */
+  /**
+   * Returns the refusal without the details that the caller may not see. If the resource is hidden,
+   * so is the error message, because it may repeat the resource's name.
+   */
   private Refusal visiblePart(Refusal refusal) {
     boolean isShown = refusal.resource().filter(this::sees).isPresent();
     return new Refusal(

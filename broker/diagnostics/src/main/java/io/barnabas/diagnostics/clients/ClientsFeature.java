@@ -40,7 +40,8 @@ public record ClientsFeature(
         table
             .clients(key -> caller.sees(key) && selection.includes(key), query.withPartitions())
             .stream()
-            // Hides first, so that a filter cannot reveal a hidden topic.
+            // Apply the ACLs before the query's filters, so that a filter cannot reveal a hidden
+            // topic.
             .map(caller::visiblePart)
             .flatMap(client -> selection.selectedPart(client).stream())
             .sorted(Comparator.comparing(ClientReport::rates, Rates.BUSIEST_FIRST))

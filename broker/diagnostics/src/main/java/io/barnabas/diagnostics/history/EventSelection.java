@@ -25,7 +25,10 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** The events that one query selects from a history, and that its caller may see. */
 record EventSelection(ClusterHistory history, EventsQuery query, Access access) {
-  /** Leaves space for the rest of the report. */
+  /**
+   * The maximum JSON size of a report's list of events, which leaves space for the report's other
+   * fields.
+   */
   static final int MAX_EVENTS_BYTES = Query.MAX_REPORT_BYTES - 1_024;
 
   private static final String UNAVAILABLE =
@@ -59,7 +62,10 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
     return Math.max(0, query.after().orElse(0));
   }
 
-  /** One event more than the limit: the oldest or the newest that match, these first. */
+  /**
+   * Returns the oldest matching events in ascending order, or the newest in descending order. The
+   * list has up to one event more than the query's limit, which shows whether there are more.
+   */
   private List<StoredEvent> nearest(boolean oldest) {
     Comparator<StoredEvent> bySequence = Comparator.comparingLong(StoredEvent::sequence);
     Comparator<StoredEvent> order = oldest ? bySequence : bySequence.reversed();
@@ -123,7 +129,10 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
     };
   }
 
-  /** Sequences have no gaps but those of dropped events. */
+  /**
+   * Returns whether the history has dropped any event after the query's starting sequence number.
+   * Sequence numbers are consecutive, so a gap means a dropped event.
+   */
   private boolean isAnyDropped() {
     long kept =
         Stream.concat(history.nodeEvents(), history.partitionEvents(_ -> true, OptionalInt.empty()))

@@ -5,8 +5,9 @@ import java.util.Optional;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * The references of the schemas that users have just read. A user that may read a schema may read
- * what it refers to, and the outside registry has no cheap way to tell that. Thread-safe.
+ * Remembers the references of the schemas that each user has recently read from the external
+ * registry. A user that may read a schema may also read the schemas it refers to, and the external
+ * registry has no cheap way to look that up. Thread-safe.
  */
 final class KnownReferences {
   private static final int MAX_ENTRIES = 2_000;
@@ -14,7 +15,10 @@ final class KnownReferences {
 
   private record Key(KafkaPrincipal user, String subject, String version) {}
 
-  /** The subject through which the user came to each. The oldest entry is first. */
+  /**
+   * Maps a user and a referenced version to the readable subject through which the user reached
+   * that version. The oldest entry is first.
+   */
   private final LinkedHashMap<Key, String> through = new LinkedHashMap<>();
 
   synchronized void add(KafkaPrincipal user, String subject, int version, String readable) {
@@ -26,7 +30,10 @@ final class KnownReferences {
     }
   }
 
-  /** A subject whose schema refers to this version. Its ACL may have changed since. */
+  /**
+   * Returns a subject that the user has read and whose schema refers to this version, if one is
+   * remembered. The caller must check its ACL again, since it may have changed.
+   */
   synchronized Optional<String> referrer(KafkaPrincipal user, String subject, String version) {
     return Optional.ofNullable(through.get(new Key(user, subject, version)));
   }

@@ -6,10 +6,9 @@ import java.util.Optional;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * How a node reaches an outside registry.
- *
- * @param urls of the same registry, each perhaps with a path
- * @param tls the settings of a trust store, named as for Kafka's clients
+ * The connection details of an external schema registry.
+ * @param urls alternative addresses of the same registry, each with an optional path
+ * @param tls the trust store settings, named as for Kafka's clients
  */
 public record OutsideAddress(
     List<String> urls, Optional<Password> userInfo, Map<String, Object> tls) {

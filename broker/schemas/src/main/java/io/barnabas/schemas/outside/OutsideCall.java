@@ -24,8 +24,9 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * One user's request for the outside registry. Its path and its body are built from what was
- * checked, so the registry cannot read them in another way.
+ * Authorizes one user's request and passes it to the external schema registry. The path and body
+ * that are sent are rebuilt from the checked values, so that the registry cannot interpret them
+ * differently.
  */
 record OutsideCall(
     Sender client, KnownReferences known, KafkaPrincipal user, Access access, long deadlineNanos) {
@@ -47,7 +48,10 @@ record OutsideCall(
       Pattern.compile("GET (/schemas/ids/[0-9]{1,10})(?:\\?subject=([^&]+))?");
   private static final Pattern OF_GUID = Pattern.compile("GET /schemas/guids/([0-9a-f-]{36})");
 
-  /** Sends a request as {@link OutsideClient#send} does. */
+  /**
+   * Sends an HTTP request to the external registry and returns the body of a successful response.
+   * An empty request body means GET. See {@link OutsideClient#send}.
+   */
   @FunctionalInterface
   interface Sender {
     String send(String path, String body, long deadlineNanos);
@@ -71,9 +75,9 @@ record OutsideCall(
       String schema, @Json.OmitEmpty Optional<String> schemaType, List<Reference> references) {}
 
   /**
-   * The body of the response.
-   *
-   * @throws Refusal if there is none
+   * Checks the user's ACLs, passes the request to the external registry, and returns the body of
+   * the response.
+   * @throws Refusal if the request is not allowed or fails
    */
   String respond(SchemaRequest request) {
     String line = request.method() + " " + request.path();
@@ -99,7 +103,10 @@ record OutsideCall(
     return Optional.of(pattern.matcher(line)).filter(Matcher::matches);
   }
 
-  /** Not all registries take an offset, and one would count the hidden subjects, too. */
+  /**
+   * Returns one page of the subjects that the user may see, as JSON. Paging is done locally,
+   * because not all registries support an offset, and theirs would count hidden subjects too.
+   */
   private String subjects(int offset, int limit) {
     if (!showsAnyTopic()) {
       return "[]";
@@ -139,9 +146,10 @@ record OutsideCall(
   }
 
   /**
-   * Returns a schema's JSON, and lets the user read its references.
-   *
-   * @param subject in whose context the references are, unless the JSON names another subject
+   * Records that the user may read the schema's references, and returns the schema's JSON
+   * unchanged.
+   * @param subject gives the context of the references, unless the JSON names another subject
+   * @param readable the subject whose ACL allowed the user to read the schema
    */
   private String withReferences(String schema, String subject, String readable) {
     if (!access.equals(Access.UNLIMITED)) {
@@ -158,7 +166,10 @@ record OutsideCall(
     return URLEncoder.encode(subject, UTF_8).replace("+", "%20");
   }
 
-  /** A proxy in front of the registry may resolve dots between slashes, even escaped ones. */
+  /**
+   * URL-decodes a subject name. Refuses names with "." or ".." as a path segment, because a proxy
+   * in front of the registry may resolve them, even if they are escaped.
+   */
   private static String decoded(String segment) {
     try {
       String subject = URLDecoder.decode(segment.replace("+", "%2B"), UTF_8);
@@ -171,7 +182,10 @@ record OutsideCall(
     throw new Refusal(INVALID, "This subject cannot be part of an address.");
   }
 
-  /** The problems of a trial quote its references. */
+  /**
+   * Parses and rebuilds the body of a compatibility check. The user must be allowed to read each
+   * referenced subject, because the check's messages quote the references.
+   */
   private String trial(String body) {
     try {
       Trial trial = Json.read(body, Trial.class);
@@ -182,7 +196,10 @@ record OutsideCall(
     }
   }
 
-  /** The subject chooses the context, so the ACLs are checked for the same one. */
+  /**
+   * Fetches a schema by its ID if the user may read it. The subject parameter selects the context,
+   * so it is also used to find the subjects whose ACLs are checked.
+   */
   private String ofId(String path, Optional<String> subject) {
     Optional<String> parameter = subject.map(it -> "subject=" + encoded(decoded(it)));
     return schema(
@@ -205,7 +222,10 @@ record OutsideCall(
         .toList();
   }
 
-  /** Each of the further paths lists versions that have the schema. */
+  /**
+   * Fetches a schema by ID or GUID, if the user may read at least one subject that uses it.
+   * @param versionPaths the registry paths that list the subject versions with this schema
+   */
   private String schema(String path, Supplier<List<String>> versionPaths) {
     if (access.equals(Access.UNLIMITED)) {
       return get(path);
@@ -225,7 +245,10 @@ record OutsideCall(
     return withReferences(get(path), readable, readable);
   }
 
-  /** Empty for a whole context, or a wildcard that stands for all contexts. */
+  /**
+   * Returns the topic whose ACLs govern the subject. Returns empty if the name denotes a whole
+   * context, or is a wildcard for all contexts.
+   */
   private static Optional<String> topicOf(String subject) {
     String name = Subject.of(subject).name();
     return name.isEmpty() || name.startsWith(":")
@@ -257,7 +280,10 @@ record OutsideCall(
     return send(path, "");
   }
 
-  /** The failures of the registry itself name its address. */
+  /**
+   * Sends a request to the external registry. The message of a server error contains the registry's
+   * address, so it is replaced unless the user has DESCRIBE on the cluster.
+   */
   private String send(String path, String body) {
     try {
       return client.send(path, body, deadlineNanos);
@@ -273,7 +299,10 @@ record OutsideCall(
     }
   }
 
-  /** Each of these operations includes DESCRIBE. */
+  /**
+   * Returns whether the user may describe at least one topic. Each of the operations that are
+   * tested implies DESCRIBE.
+   */
   private boolean showsAnyTopic() {
     return Stream.of(
             AclOperation.DESCRIBE,
@@ -284,14 +313,20 @@ record OutsideCall(
         .anyMatch(operation -> access.allowsOnAnyResource(operation, ResourceType.TOPIC));
   }
 
-  /** A user that can read no schema must not make the node send requests. */
+  /**
+   * Refuses a user that may describe no topic. Such a user can read no schema, and must not be able
+   * to make the node send requests.
+   */
   private void requireAnyTopic() {
     if (!showsAnyTopic()) {
       throw new Refusal(DENIED, "This request needs an ACL that allows DESCRIBE on a topic.");
     }
   }
 
-  /** The type is a record whose component {@code body} takes the response. */
+  /**
+   * Fetches a path from the external registry, and parses the JSON response into the component
+   * {@code body} of the given record type.
+   */
   private <T> T read(String path, Class<T> type) {
     return parse("{\"body\":" + get(path) + "}", type);
   }

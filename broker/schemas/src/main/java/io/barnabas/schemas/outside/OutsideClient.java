@@ -29,15 +29,16 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the outside registry. It follows no redirect, which could take the node's
- * credentials elsewhere. Its connections and threads begin with the first request. Thread-safe.
+ * The HTTP client for the external schema registry. It follows no redirects, which could send the
+ * node's credentials elsewhere. Its connections and threads are created at the first request.
+ * Thread-safe.
  */
 final class OutsideClient implements AutoCloseable {
   static final int OK = 200;
 
   private static final int BAD_GATEWAY = 502;
 
-  /** For a failure that may pass, so that the client tries again. */
+  /** The HTTP status for a failure that may be temporary, so that the client retries. */
   private static final int UNAVAILABLE = 503;
 
   private static final int MAX_BODY_BYTES = 4 << 20;
@@ -51,7 +52,10 @@ final class OutsideClient implements AutoCloseable {
   /** The index of the address to try first. */
   private final AtomicInteger current = new AtomicInteger();
 
-  /** Guarded by this, as is the next. */
+  /**
+   * The HTTP client, or null until the first request. This field and {@code isClosed} are guarded
+   * by this object's monitor.
+   */
   private @Nullable HttpClient client;
 
   private boolean isClosed;
@@ -62,9 +66,9 @@ final class OutsideClient implements AutoCloseable {
   }
 
   /**
-   * Returns the body of a successful response.
-   *
-   * @param body empty for a GET
+   * Sends a request to each of the registry's URLs in turn until one responds, and returns the body
+   * of a successful response.
+   * @param body the JSON to POST, or empty for a GET
    * @throws Refusal for any other outcome
    */
   String send(String path, String body, long deadlineNanos) {
@@ -75,7 +79,8 @@ final class OutsideClient implements AutoCloseable {
       int index = (first + i) % count;
       String url = address.urls().get(index);
       try {
-        // Each address gets its share of the time, so that a silent one hides no other.
+        // Each URL gets a share of the remaining time, so that an unresponsive one leaves time to
+        // try the others.
         long limitNanos = (deadlineNanos - world.clock().nanoTime()) / (count - i);
         HttpResponse<byte[]> response = exchange(request(url + path, body), limitNanos);
         if (response.statusCode() < 500) {
@@ -113,7 +118,7 @@ final class OutsideClient implements AutoCloseable {
                 request,
                 HttpResponse.BodyHandlers.limiting(
                     HttpResponse.BodyHandlers.ofByteArray(), MAX_BODY_BYTES));
-    // The client's own time limits do not cover the body.
+    // HttpClient's own timeouts do not cover reading the response body.
     Clock.Timer limit =
         world.clock().schedule(Math.max(0, limitNanos), () -> response.cancel(true));
     try {

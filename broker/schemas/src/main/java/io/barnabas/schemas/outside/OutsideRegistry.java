@@ -15,10 +15,16 @@ import org.slf4j.LoggerFactory;
 public final class OutsideRegistry implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OutsideRegistry.class);
 
-  /** Bounds the heap for responses. */
+  /**
+   * The maximum number of concurrent requests to the external registry, which bounds the heap used
+   * for responses.
+   */
   private static final int MAX_REQUESTS = 4;
 
-  /** An operation must end within four seconds. */
+  /**
+   * The time limit for one request to the external registry. The operation that carries it must
+   * finish within four seconds.
+   */
   private static final long LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(3_500);
 
   private final World world;
@@ -27,7 +33,6 @@ public final class OutsideRegistry implements AutoCloseable {
   private final Monitor lock;
   private int requests;
 
-  /** Connects at the first request. */
   public OutsideRegistry(World world, OutsideAddress address) {
     this.world = world;
     client = new OutsideClient(world, address);

@@ -4,7 +4,10 @@ import io.barnabas.reports.json.Json;
 import io.barnabas.reports.schemas.SchemaResponse;
 import java.util.Map;
 
-/** A request gets an error in the form of the registry's API. */
+/**
+ * Ends a request for the external registry with an HTTP status and an error message in the format
+ * of the registry's REST API.
+ */
 final class Refusal extends RuntimeException {
   private final int status;
 

@@ -1,8 +1,7 @@
 /**
- * An outside registry, as the console and the commands read it.
- *
- * <p>Owns the requests that a node passes on: only those that change nothing, with the node's
- * credentials, after the user's ACLs. Start at {@link io.barnabas.schemas.outside.OutsideRegistry}.
+ * Lets the console and the commands read an external schema registry through a node.
+ * <p>The node checks the user's ACLs and passes on only read-only requests, with its own
+ * credentials. Start at {@link io.barnabas.schemas.outside.OutsideRegistry}.
  */
 @NullMarked
 package io.barnabas.schemas.outside;

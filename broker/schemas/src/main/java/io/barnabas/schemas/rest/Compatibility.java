@@ -30,7 +30,10 @@ final class Compatibility {
   private final SchemaParser parser;
   private final Schema parsed;
 
-  /** Throws a {@link RestException} if the schema is invalid. */
+  /**
+   * Resolves the references of the submitted schema and parses it.
+   * @throws RestException if the schema is invalid
+   */
   Compatibility(Submission submission) {
     this.submission = submission;
     parser = submission.call().parser();
@@ -109,7 +112,10 @@ final class Compatibility {
     return Outcome.of(fields);
   }
 
-  /** Sentences; none if the schema may follow these versions. */
+  /**
+   * Returns one message for each reason why the submitted schema is incompatible with these earlier
+   * versions. An empty list means that it is compatible.
+   */
   List<String> problems(List<SchemaVersion> newestFirst) {
     DataContract contract = submission.contractOfNewVersion();
     List<String> problems = new ArrayList<>();
@@ -150,7 +156,10 @@ final class Compatibility {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** The problems with the newest of these versions that has any, as far as the level looks. */
+  /**
+   * Compares the schema with as many earlier versions as the compatibility level requires, and
+   * returns the problems with the newest version that has any.
+   */
   private List<String> levelProblems(Stream<SchemaVersion> newestFirst) {
     Level level = Level.of(submission.config());
     for (SchemaVersion earlier : newestFirst.limit(level.versions()).toList()) {

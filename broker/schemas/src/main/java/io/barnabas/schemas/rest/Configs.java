@@ -13,9 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** The configs of subjects and contexts. Stored fields that are unknown here are kept. */
+/**
+ * The REST endpoints that read, change and delete the config of a subject or context. Unknown
+ * stored fields are preserved.
+ */
 final class Configs {
-  /** Requests have another name for the level than responses and records have. */
+  /**
+   * The name of the compatibility level in requests. Responses and stored records call it
+   * compatibilityLevel.
+   */
   private static final String LEVEL = "compatibility";
 
   private static final int MAX_AUDITED_CHARACTERS = 2_000;
@@ -47,7 +53,10 @@ final class Configs {
         && (scope.isInDefaultContext() || scope.context().equals(Subject.GLOBAL_CONTEXT));
   }
 
-  /** The level and normalize are always those in effect. */
+  /**
+   * Builds a response with the fields of {@code shown}, except that the compatibility level and
+   * normalize are always the effective values.
+   */
   private static Outcome response(Config shown, Config inEffect) {
     Map<String, Object> fields =
         new LinkedHashMap<>(shown.settings().without(List.of(Config.LEVEL)).fields());
@@ -57,7 +66,10 @@ final class Configs {
     return Outcome.of(fields);
   }
 
-  /** Changes the fields that the body has. A null removes one, except the level and normalize. */
+  /**
+   * Handles PUT /config, which changes only the fields in the request body. A null value removes a
+   * field, except the compatibility level and normalize.
+   */
   static Outcome put(RestCall call) {
     Subject scope = changed(call);
     JsonObject body = call.body();
@@ -97,7 +109,10 @@ final class Configs {
             ": " + Printable.shortened(detail, MAX_AUDITED_CHARACTERS));
   }
 
-  /** The valid fields that the body sets besides the level and normalize. */
+  /**
+   * Validates and returns the config fields that the body sets, other than the compatibility level
+   * and normalize.
+   */
   private static JsonObject furtherFields(RestCall call, Subject scope, JsonObject body) {
     JsonObject fields =
         body.withoutNulls()
@@ -172,7 +187,10 @@ final class Configs {
     return scope;
   }
 
-  /** For the audit. */
+  /**
+   * Returns the name of a subject, a context or the whole registry as the audit log and error
+   * messages show it.
+   */
   static String described(String subject) {
     Subject scope = Subject.of(subject);
     if (!scope.isWholeContext()) {

@@ -9,7 +9,10 @@ import java.util.List;
 final class Contexts {
   private Contexts() {}
 
-  /** A context with subjects is hidden from a client that may describe none of them. */
+  /**
+   * Handles GET /contexts. A context that has subjects is omitted if the client may describe none
+   * of them.
+   */
   static Outcome list(RestCall call) {
     String prefix = call.target().parameter("contextPrefix").orElse("");
     return call.list(

@@ -71,7 +71,8 @@ final class Deletion {
       versions.forEach(each -> records.add(SchemaRecord.tombstone(each.key())));
       records.addAll(withoutSettings(call.registry(), subject));
     } else {
-      // It replaces an earlier such record, so it must also cover the versions of that one.
+      // This record replaces an earlier DELETE_SUBJECT record with the same key, so it must cover
+      // the versions of that record too.
       records.add(SchemaRecord.subjectDeleted(last.key()));
     }
     return Outcome.of(versions.stream().map(SchemaVersion::version).toList())
@@ -97,7 +98,11 @@ final class Deletion {
         .toList();
   }
 
-  /** A soft-deleted referrer's ID is still read, and a freed version may get another schema. */
+  /**
+   * Refuses the deletion if other schemas refer to these versions, or a skipped record has the ID
+   * of one. For a permanent delete even soft-deleted referrers count, because their IDs can still
+   * be read and the freed version number may get another schema.
+   */
   private static void requireDeletable(
       RestCall call, List<SchemaVersion> deleted, boolean isPermanent) {
     Set<VersionKey> keys = deleted.stream().map(SchemaVersion::key).collect(Collectors.toSet());

@@ -33,7 +33,7 @@ public enum ErrorCode {
   SCHEMA_TOO_LARGE(42209),
   INVALID_RULES(42210),
   CONTEXT_NOT_EMPTY(42211),
-  /** Nothing was changed. */
+  /** The registry cannot serve the request now, and nothing was changed. */
   UNAVAILABLE(50301),
   /** The change may have been made, or may still be. */
   OUTCOME_UNKNOWN(50302);
@@ -52,7 +52,9 @@ public enum ErrorCode {
     return number < 1_000 ? number : number / 100;
   }
 
-  /** Whether a newer state could lead to another response. */
+  /**
+   * Returns whether the same request could get another response from a newer state of the registry.
+   */
   public boolean dependsOnState() {
     return switch (this) {
       case INCOMPATIBLE, INVALID_SCHEMA, NOT_PERMITTED, STILL_REFERENCED, CONTEXT_NOT_EMPTY -> true;
@@ -60,8 +62,11 @@ public enum ErrorCode {
     };
   }
 
-  /** The refusal, with a sentence whose {@code %s} are replaced. */
-  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are no dependency.
+  /**
+   * Returns an exception with this error code, whose message is {@code sentence} formatted with the
+   * values.
+   */
+  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency of this module.
   public RestException because(String sentence, Object... values) {
     return new RestException(this, sentence.formatted(values));
   }

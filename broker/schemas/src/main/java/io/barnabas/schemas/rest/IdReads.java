@@ -36,7 +36,10 @@ final class IdReads {
         .fixed(isFixed(call, schema));
   }
 
-  /** Whether no later record can make the request mean another context's schema. */
+  /**
+   * Returns whether the lookup's result is final, which means that no later record can make the
+   * same request resolve to another context's schema.
+   */
   private static boolean isFixed(RestCall call, Identified schema) {
     Subject asked = askedSubject(call);
     return !searchesContexts(asked) || schema.versionIn(asked.qualified()).isPresent();
@@ -46,7 +49,10 @@ final class IdReads {
     return new Subject(schema.id().context(), subject.name()).qualified();
   }
 
-  /** Outside the default context, a client needs a subject to resolve the schema's references. */
+  /**
+   * Returns the JSON fields of the response to a lookup by ID or GUID. Outside the default context
+   * they include a subject and version, which a client needs to resolve the schema's references.
+   */
   private static Map<String, Object> fields(
       RestCall call, Identified schema, Optional<VersionKey> asked) {
     Map<String, Object> fields = new LinkedHashMap<>();
@@ -67,8 +73,9 @@ final class IdReads {
   }
 
   /**
-   * The whole default context, unless the parameter names a subject or another context. Records
-   * from before a subject became an alias still have that subject's own IDs.
+   * Returns the subject in which a schema ID is looked up: the one in the {@code subject}
+   * parameter, or else the whole context. An alias is followed unless only the alias itself has the
+   * ID, because older records still use the IDs from before it became an alias.
    */
   private static Subject askedSubject(RestCall call) {
     Subject named = call.target().subjectParameter("subject");
@@ -144,7 +151,10 @@ final class IdReads {
         each -> new IdInContext(each.id().context(), each.id().number()));
   }
 
-  /** Those of the default context are first. */
+  /**
+   * Returns the schemas with the GUID in the request's path, those of the default context first.
+   * Throws a {@link RestException} if there are none.
+   */
   private static List<Identified> withGuid(RestCall call) {
     String given = call.target().variables().getOrDefault("guid", "");
     List<Identified> found =

@@ -12,7 +12,11 @@ import org.apache.kafka.common.acl.AclOperation;
 final class Lookups {
   private Lookups() {}
 
-  /** Serializers look up each import too, so a version may be found through its referrers' ACLs. */
+  /**
+   * Handles POST /subjects/{subject}, which finds the version that has the submitted schema.
+   * Serializers look up each imported schema too, so permission to read a schema that refers to the
+   * version is sufficient.
+   */
   static Outcome bySchema(RestCall call) {
     String subject = call.subjectInAnyContext();
     boolean withDeleted = call.flag("deleted");
@@ -41,7 +45,10 @@ final class Lookups {
     return response(call, found);
   }
 
-  /** Prefers the version that a registration would return. */
+  /**
+   * Finds a version with the submitted schema, preferring the version that registering the schema
+   * would return.
+   */
   private static Optional<SchemaVersion> find(
       Submission submission, Predicate<SchemaVersion> wanted, boolean withDeleted) {
     return submission
@@ -49,7 +56,10 @@ final class Lookups {
         .or(() -> submission.find(wanted, withDeleted));
   }
 
-  /** The newest version that has all the properties which the pairs of key and value name. */
+  /**
+   * Handles GET /subjects/{subject}/metadata: returns the newest version whose metadata has all the
+   * properties given as {@code key} and {@code value} parameters.
+   */
   static Outcome byMetadata(RestCall call) {
     String subject = call.subjectInAnyContext();
     call.acls().require(AclOperation.DESCRIBE, subject);

@@ -12,12 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** The modes of subjects and contexts. An import chooses IDs, so changes concern the cluster. */
+/**
+ * The REST endpoints for the modes of subjects and contexts. Changing a mode needs ALTER_CONFIGS on
+ * the cluster, because the IMPORT mode lets clients choose schema IDs.
+ */
 final class Modes {
   private Modes() {}
 
   /**
-   * Returns the mode. One that another registry has stored and that is unknown here is read-only.
+   * Returns the subject's effective mode if it is READWRITE or IMPORT, and otherwise throws a
+   * {@link RestException}. An unknown mode that another registry has stored counts as read-only.
    */
   static Mode requireChangeable(RestCall call, String subject) {
     call.requireKnownToAllNodes(subject);
@@ -31,8 +35,9 @@ final class Modes {
   }
 
   /**
-   * In a registry without contexts, PUT /mode stops all registrations. A client must not evade that
-   * by naming a new context.
+   * Refuses to create a context while the default context is not READWRITE, unless the new context
+   * or subject has a mode of its own. Otherwise a client could evade PUT /mode by naming a new
+   * context.
    */
   static void requireMayCreateContext(RestCall call, String subject) {
     Subject context = new Subject(Subject.of(subject).context(), "");
@@ -97,7 +102,10 @@ final class Modes {
         .takingOver(takesOver);
   }
 
-  /** With recursive=true, a context's subjects lose their modes too. */
+  /**
+   * Handles DELETE /mode, which removes the mode of a subject or context. With {@code
+   * recursive=true}, the modes of the context's subjects are removed too.
+   */
   static Outcome delete(RestCall call) {
     Subject scope = changed(call);
     String subject = scope.qualified();

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * subject's versions again. Thread-safe.
  */
 public final class NormalForms {
-  /** About 1 MiB. One more clears them all. */
+  /** The maximum number of cached hashes, about 1 MiB. When the cache is full, it is cleared. */
   private static final int MAX_ENTRIES = 8_000;
 
   private final Map<Key, UUID> hashes = new ConcurrentHashMap<>();

@@ -9,11 +9,12 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The decision on a request. Its response holds only once its records are replicated.
- *
- * @param change for the audit; present if there are records
- * @param takesOver whether the records may follow those of another registry
- * @param isFixed whether a newer state would give the same schema
+ * The result of a REST endpoint: the response, and the records to append to {@code _schemas}. The
+ * response may be sent only after those records are replicated.
+ * @param change the entry for the audit log; present if there are records
+ * @param takesOver whether the records may be written although another registry wrote the topic
+ * last
+ * @param isFixed whether any newer state of the registry would return the same schema
  */
 public record Outcome(
     SchemaResponse response,

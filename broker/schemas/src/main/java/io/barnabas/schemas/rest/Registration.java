@@ -29,7 +29,10 @@ import org.apache.kafka.common.acl.AclOperation;
 final class Registration {
   private static final int MAX_IMPORTED_ID = 2_000_000_000;
 
-  /** These ask the registry to change the tags in a schema's text, which decide what rules do. */
+  /**
+   * The request fields that ask the registry to edit the tags in a schema's text. They are refused,
+   * not ignored, because tags determine what rules do.
+   */
   private static final List<String> TAG_EDITS =
       List.of("schemaTagsToAdd", "schemaTagsToRemove", "propagateSchemaTags");
 
@@ -49,7 +52,10 @@ final class Registration {
     context = submission.context();
   }
 
-  /** A body without a schema changes only the metadata or the rules of the latest version. */
+  /**
+   * Returns the request body completed with the schema of the subject's latest version. A request
+   * without a schema changes only the metadata or the rules.
+   */
   private JsonObject withLatestSchema() {
     SchemaContent latest =
         call.index()
@@ -71,7 +77,7 @@ final class Registration {
 
   private Outcome register() {
     refuseTagEdits();
-    // Clients send 0 or -1 for none.
+    // Clients send 0 or -1 to mean that no ID or version is given.
     Optional<Integer> id = RestCall.read(() -> body.integer("id")).filter(each -> each > 0);
     Optional<Integer> version =
         RestCall.read(() -> body.integer("version")).filter(each -> each > 0);
@@ -104,8 +110,9 @@ final class Registration {
   }
 
   /**
-   * A reference keeps its target's owner from deleting it, so DESCRIBE is not enough. A version
-   * that the client's subjects already include stays available for their new versions.
+   * Refuses a reference unless the client may read or write the target's topic, or one of its own
+   * subjects already refers to the target. DESCRIBE is not enough, because a reference prevents the
+   * target's owner from deleting it.
    */
   private void requireMayReferTo(VersionKey target) {
     call.requireKnownToAllNodes(target.subject());
@@ -181,7 +188,11 @@ final class Registration {
     }
   }
 
-  /** An import keeps its source's history, so it gets no check and nothing from the config. */
+  /**
+   * Builds the version for an import with a given ID and version number. It skips the compatibility
+   * check and the config's default metadata and rules, because an import must preserve its source's
+   * history.
+   */
   private SchemaVersion imported(int number, int version) {
     // All subjects of a context share the IDs.
     call.acls().requireClusterConfigs();
@@ -235,8 +246,9 @@ final class Registration {
   }
 
   /**
-   * The hash, unless another schema has it: the same text may be a schema of two types, the same
-   * references may name other schemas in another context, and MD5 has collisions.
+   * Returns the GUID for a new schema: its content hash, or a GUID derived from its ID if another
+   * schema already has that hash. This can happen because the same text may be a schema of two
+   * types, references may name other schemas in another context, and MD5 has collisions.
    */
   private UUID newGuid(int id, SchemaContent content) {
     UUID hash = content.hash();
@@ -259,7 +271,10 @@ final class Registration {
     return call.index().newestOf(subject, true).findFirst().map(SchemaVersion::version).orElse(0);
   }
 
-  /** Leaves out the numbers of skipped records, which a new record would replace. */
+  /**
+   * Returns the subject's next version number. It passes over the numbers of skipped records, which
+   * a new record with the same key would replace.
+   */
   private int nextVersion() {
     int version = highestVersion();
     do {
@@ -277,8 +292,9 @@ final class Registration {
   }
 
   /**
-   * Serializers take the rules from this response, and only if it has the schema too. The oldest
-   * clients fail on any field besides the ID, but they cannot read a version with rules anyway.
+   * Builds the response to a registration. A version with metadata or rules is returned in full,
+   * because serializers take the rules from this response only if it has the schema too. Otherwise
+   * the oldest clients get only the ID, since they fail on any other field.
    */
   private Outcome response(SchemaVersion version) {
     Map<String, Object> fields = new LinkedHashMap<>();

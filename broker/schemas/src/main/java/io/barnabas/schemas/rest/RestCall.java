@@ -25,7 +25,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** A routed request, with the state that it is decided on. Subjects are qualified. */
+/**
+ * One routed REST request together with the registry state, ACLs and parser that its endpoint uses.
+ * Subject names include their context prefix.
+ */
 public record RestCall(
     Target target, Registry registry, ServiceState service, SubjectAcls acls, SchemaParser parser) {
   static final int LATEST = -1;
@@ -37,7 +40,10 @@ public record RestCall(
     return registry.index();
   }
 
-  /** The path's subject, on which the client must have this permission. */
+  /**
+   * Returns the qualified subject in the request's path, after checking that the client's ACLs
+   * allow the operation on it.
+   */
   String subject(AclOperation needed) {
     String subject = subject();
     acls.require(needed, subject);
@@ -53,8 +59,9 @@ public record RestCall(
   }
 
   /**
-   * The path's subject for a read. Deserializers name no context, so a name that the default
-   * context lacks stands for the subject of the only other context that has it.
+   * Returns the subject in the path of a read request. Deserializers name no context, so if the
+   * default context lacks the subject and exactly one other context has it, that context's subject
+   * is returned.
    */
   String subjectInAnyContext() {
     String subject = subject();
@@ -101,7 +108,10 @@ public record RestCall(
     }
   }
 
-  /** Refuses a change that involves a context while some nodes may not know contexts. */
+  /**
+   * Refuses a change to a subject outside the default context until the feature level guarantees
+   * that all nodes support contexts.
+   */
   void requireKnownToAllNodes(String subject) {
     if (!Subject.of(subject).isInDefaultContext()) {
       requireContexts("A change in a context");
@@ -116,7 +126,11 @@ public record RestCall(
     }
   }
 
-  /** A client that may read a schema may read its references too, or it could decode nothing. */
+  /**
+   * Returns whether the client may read the version: it may describe its subject, or the subject of
+   * a schema that refers to it. Without references a client could not decode records. A deny ACL
+   * overrides this.
+   */
   boolean mayRead(VersionKey version) {
     return acls.shows(version.subject())
         || (!acls.denies(version.subject()) && index().isPartOf(version, acls::shows));
@@ -144,7 +158,10 @@ public record RestCall(
     }
   }
 
-  /** The path's version, or {@link #LATEST}, which also stands for none. */
+  /**
+   * Returns the version number in the request's path, or {@link #LATEST} if the path says "latest"
+   * or -1 or has no version.
+   */
   int versionNumber() {
     String given = target.variables().getOrDefault("version", "latest");
     if (given.equalsIgnoreCase("latest") || given.equals("-1")) {
@@ -169,7 +186,7 @@ public record RestCall(
             .orElseThrow(() -> noSuchVersion(number));
   }
 
-  /** Throws if the subject has no version. */
+  /** Returns the subject's newest version, or throws a {@link RestException} if it has none. */
   SchemaVersion latest(String subject, boolean withDeleted) {
     return index()
         .newestOf(subject, withDeleted)
@@ -192,7 +209,10 @@ public record RestCall(
     return limit < 0 ? rest : rest.limit(limit);
   }
 
-  /** A list that is too long is refused, because no client would notice a truncated one. */
+  /**
+   * Returns the requested page of the elements as a JSON array. A page that is too long is refused,
+   * because clients would not notice a truncated list.
+   */
   <T> Outcome list(Stream<T> all, Function<T, Object> json) {
     StringJoiner text = new StringJoiner(",", "[", "]");
     page(all)
@@ -218,7 +238,10 @@ public record RestCall(
     return read(() -> JsonObject.parse(target.request().http().body()));
   }
 
-  /** Refuses the request if a field of its body is missing or malformed. */
+  /**
+   * Calls a reader of the request body, and turns its {@link IllegalArgumentException} for a
+   * missing or malformed field into an INVALID_REQUEST error.
+   */
   static <T> T read(Supplier<T> field) {
     try {
       return field.get();
@@ -228,7 +251,10 @@ public record RestCall(
     }
   }
 
-  /** A schema's fields in a response. Only newer clients take a GUID, and Avro's type. */
+  /**
+   * Returns a schema's JSON fields for a response. The GUID, and the schema type for Avro, are
+   * included only for clients that accept unknown fields.
+   */
   Map<String, Object> fields(SchemaId id, SchemaContent content, UUID guid) {
     Map<String, Object> fields = new LinkedHashMap<>();
     if (target.request().takesNewFields()) {
@@ -240,7 +266,11 @@ public record RestCall(
     return fields;
   }
 
-  /** Clients write a GUID into records, which must stay readable if the upgrade is rolled back. */
+  /**
+   * Returns the GUID to report for a schema ID. Until the upgrade is finalized this is the GUID
+   * that earlier releases compute, because clients write it into records that must stay readable
+   * after a rollback.
+   */
   UUID guidForAllNodes(SchemaId id, UUID guid) {
     return service.hasContexts() ? guid : index().earlierGuid(id).orElse(guid);
   }

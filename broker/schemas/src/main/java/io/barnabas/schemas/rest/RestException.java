@@ -4,7 +4,7 @@ import io.barnabas.reports.json.Json;
 import io.barnabas.reports.schemas.SchemaResponse;
 import io.barnabas.world.Printable;
 
-/** A request is refused. Made by {@link ErrorCode#because}. */
+/** Ends a REST request with an error code and a message. Created by {@link ErrorCode#because}. */
 public final class RestException extends RuntimeException {
   private static final int MAX_CHARACTERS = 8_000;
 
@@ -19,7 +19,10 @@ public final class RestException extends RuntimeException {
     return code;
   }
 
-  /** Has exactly two fields, because old Java clients fail on others. */
+  /**
+   * Returns the error as an HTTP response. Its JSON has exactly the fields error_code and message,
+   * because old Java clients fail on others.
+   */
   public SchemaResponse response() {
     return new SchemaResponse(
         code.status(),

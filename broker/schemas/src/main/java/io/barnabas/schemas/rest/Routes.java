@@ -92,8 +92,9 @@ public final class Routes {
   }
 
   /**
-   * Finds a request's endpoint. An unknown path gets 404 even while the registry is unavailable,
-   * because only that makes serializers give up on /associations.
+   * Routes a request to its endpoint, or throws a {@link RestException}. An unknown path gets 404
+   * even while the registry is unavailable, because only that status makes serializers stop calling
+   * /associations.
    */
   public static Target find(RestRequest request) {
     String[] parts = request.http().path().split("\\?", 2);
@@ -126,7 +127,10 @@ public final class Routes {
         parameters(parts.length == 2 ? parts[1] : ""));
   }
 
-  /** A path may spell a context as eu, .eu or :.eu:. */
+  /**
+   * Returns the canonical context name, such as ".eu", for a path segment, which may be written as
+   * "eu", ".eu" or ":.eu:".
+   */
   private static String contextIn(String segment) {
     String name = segment.replaceAll("^:|:$", "");
     if (segment.isEmpty() || name.contains(":")) {
@@ -136,8 +140,9 @@ public final class Routes {
   }
 
   /**
-   * The same request for the subject that its subject is an alias of. The leader gets this request,
-   * and follows no alias itself, so it changes the subject whose ACLs were checked.
+   * If the request's subject is an alias, returns the same request for the alias's target;
+   * otherwise returns it unchanged. The leader receives the rewritten request and follows no
+   * aliases, so it changes the subject whose ACLs were checked.
    */
   public static Target followingAlias(Target target, Registry registry) {
     if (!target.variables().containsKey("subject")
@@ -167,7 +172,10 @@ public final class Routes {
     return ErrorCode.NO_SUCH_PATH.because("HTTP 404 Not Found");
   }
 
-  /** Clients add slashes at the beginning and at the end. One in between makes an empty segment. */
+  /**
+   * Splits a URL path into segments. Leading slashes and one trailing slash are ignored, because
+   * clients add them; any other extra slash yields an empty segment.
+   */
   private static List<String> segments(String path) {
     List<String> all = List.of(path.split("/", -1));
     int from = 0;

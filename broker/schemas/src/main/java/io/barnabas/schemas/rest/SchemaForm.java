@@ -7,10 +7,16 @@ import io.barnabas.schemas.state.SchemaContent;
 import java.util.Comparator;
 import java.util.List;
 
-/** The forms in which two spellings of one schema are equal. */
+/**
+ * The canonical forms in which schemas are compared, so that different spellings of one schema are
+ * equal.
+ */
 enum SchemaForm {
   NORMALIZED,
-  /** Also evens out what generated code changes: see {@link Schema#lookUpForm}. */
+  /**
+   * The normalized form, which additionally ignores the differences that generated code introduces.
+   * See {@link Schema#lookUpForm}.
+   */
   GENERATED;
 
   SchemaContent of(SchemaContent content, Schema parsed) {

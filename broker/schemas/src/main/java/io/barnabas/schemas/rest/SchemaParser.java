@@ -24,16 +24,23 @@ import java.util.function.Supplier;
  * one thread.
  */
 public final class SchemaParser {
-  /** The text that one request may have parsed, which takes a few seconds. */
+  /** The maximum amount of schema text that one request may parse, which takes a few seconds. */
   private static final long MAX_CHARACTERS = 16 << 20;
 
-  /** The work on metadata and rules that a request may do while it may not parse. */
+  /**
+   * The maximum text of metadata and rules that a request may process on a thread that must not
+   * parse schemas.
+   */
   private static final long MAX_QUICK_CHARACTERS = 128 << 10;
 
-  /** Each parse counts as at least so much. */
+  /** The fixed cost, in characters, that is charged for each parse in addition to its text. */
   private static final int MIN_CHARACTERS = 1_000;
 
-  /** Serializers go on while other shares have borrowed all. Only three threads parse. */
+  /**
+   * A request that needs at most this much heap is always granted it, so that serializers keep
+   * working when other heap shares have borrowed everything. Only three threads parse, which bounds
+   * the excess.
+   */
   private static final int SMALL_BYTES = 4 << 20;
 
   /** The request needs a parsed schema, and the calling thread must not spend that much time. */
@@ -50,9 +57,8 @@ public final class SchemaParser {
   private long parsedCharacters;
 
   /**
-   * Has parsed nothing yet.
-   *
-   * @param mayParse if false, each attempt throws a {@link ParsingNeededException}
+   * Creates a parser for one request.
+   * @param mayParse if false, any attempt to parse throws a {@link ParsingNeededException}
    */
   public SchemaParser(
       SchemaIndex index, NormalForms normalForms, HeapLease heap, boolean mayParse) {
@@ -62,7 +68,10 @@ public final class SchemaParser {
     this.mayParse = mayParse;
   }
 
-  /** Applies all rules for a new schema, but takes the flaws that the latest version has. */
+  /**
+   * Parses a newly submitted schema with full validation, but tolerates the flaws that the
+   * subject's latest version already has.
+   */
   Schema strictly(String context, SchemaContent content, Optional<SchemaVersion> latest) {
     List<Referenced> references = prepare(context, content);
     Supplier<Optional<Schema>> earlier =
@@ -70,18 +79,25 @@ public final class SchemaParser {
     return valid(() -> Schemas.parse(content.type(), content.text(), references, earlier));
   }
 
-  /** Takes what another registry may have accepted. */
+  /**
+   * Parses a stored or imported schema leniently, accepting what another registry may have
+   * accepted.
+   */
   Schema stored(String context, SchemaContent content) {
     List<Referenced> references = prepare(context, content);
     return valid(() -> Schemas.parseStored(content.type(), content.text(), references));
   }
 
-  /** The first of these versions whose schema has the same form. Skips those that are invalid. */
+  /**
+   * Returns the first of the versions whose schema equals the given content in the given canonical
+   * form. Invalid stored schemas are skipped.
+   */
   Optional<SchemaVersion> firstWithSameForm(
       SchemaForm form, String context, SchemaContent content, List<SchemaVersion> versions) {
     Optional<UUID> wanted = Optional.of(hash(form, context, content));
     for (SchemaVersion each : versions) {
-      // Half is left for the compatibility check. The older versions then match only by their text.
+      // Keep half of the parsing budget for the compatibility check. Older versions then match only
+      // by their exact text.
       if (parsedCharacters > MAX_CHARACTERS / 2) {
         break;
       }
@@ -114,7 +130,8 @@ public final class SchemaParser {
     try {
       return Optional.of(parsing.get());
     } catch (RestException e) {
-      // A busy moment must not make a second version of the same schema.
+      // A temporary lack of heap must not count as a mismatch, or the same schema would be
+      // registered twice.
       if (e.code() == ErrorCode.UNAVAILABLE) {
         throw e;
       }
@@ -165,7 +182,10 @@ public final class SchemaParser {
         : ErrorCode.UNAVAILABLE.because("The heap has no space for another schema now. Try again.");
   }
 
-  /** Counts work on so much text, and refuses the request once it has had its share. */
+  /**
+   * Adds this many characters to the request's parsing budget, and throws if the budget is
+   * exceeded.
+   */
   void charge(long characters) {
     parsedCharacters += characters;
     if (!mayParse && parsedCharacters > MAX_QUICK_CHARACTERS) {
@@ -192,7 +212,11 @@ public final class SchemaParser {
     return references;
   }
 
-  /** Another form of a valid schema can still exceed a limit. */
+  /**
+   * Runs an operation on a parsed schema, and turns an {@link InvalidSchemaException} into an
+   * INVALID_SCHEMA error. Even a valid schema can exceed a limit when it is converted to another
+   * form.
+   */
   static <T> T valid(Supplier<T> form) {
     try {
       return form.get();
@@ -201,7 +225,10 @@ public final class SchemaParser {
     }
   }
 
-  /** Adds each reference after those that it needs. Of several with one name, the first counts. */
+  /**
+   * Collects a schema's direct and indirect references into {@code resolved}, each after its own
+   * dependencies. If several have the same name, the first is used.
+   */
   private void resolve(
       String context, SchemaContent content, Set<String> seen, Map<String, Referenced> resolved) {
     for (Reference each : content.references()) {

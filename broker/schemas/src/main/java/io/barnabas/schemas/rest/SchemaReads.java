@@ -8,7 +8,7 @@ import org.apache.kafka.common.acl.AclOperation;
 
 /** The endpoints that read subjects and versions. Lists hide what the client may not see. */
 final class SchemaReads {
-  /** Stands for each context at the beginning of a prefix. */
+  /** The wildcard at the beginning of a subjectPrefix parameter that selects all contexts. */
   private static final String ALL_CONTEXTS = ":*:";
 
   private SchemaReads() {}
@@ -35,7 +35,10 @@ final class SchemaReads {
     return call.list(versions, call::fields);
   }
 
-  /** Without a prefix, and without a context in the path, the subjects of all contexts count. */
+  /**
+   * Returns the versions of the subjects that match the subjectPrefix parameter. Without that
+   * parameter and without a context in the path, all contexts are included.
+   */
   private static Stream<SchemaVersion> listed(RestCall call, boolean withDeleted) {
     String prefix = call.target().parameter("subjectPrefix").orElse(ALL_CONTEXTS);
     if (!prefix.startsWith(ALL_CONTEXTS)) {

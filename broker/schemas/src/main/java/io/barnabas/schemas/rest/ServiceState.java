@@ -1,10 +1,10 @@
 package io.barnabas.schemas.rest;
 
 /**
- * What the endpoints need to know about the cluster.
- *
- * @param isWritable false while the topic is mirrored, or another registry's
- * @param hasContexts whether all nodes are of a release that has contexts, aliases and the configs
- *     for data contracts. Older nodes would ignore such records
+ * The facts about the cluster that the REST endpoints need.
+ * @param isWritable false while {@code _schemas} is being mirrored or restored, or was last written
+ * by another registry
+ * @param hasContexts whether all nodes support contexts, aliases and the configs for data
+ * contracts. Older nodes would ignore such records.
  */
 public record ServiceState(String clusterId, boolean isWritable, boolean hasContexts) {}

@@ -27,7 +27,10 @@ public record SubjectAcls(Access access) {
     return name;
   }
 
-  /** The refusal leaves out the context, which the registry may have found for a plain name. */
+  /**
+   * Throws a DENIED error unless the client may perform the operation on the subject's topic. The
+   * message omits the context, because the client may not have named it.
+   */
   void require(AclOperation operation, String subject) {
     if (!access.allows(operation, ResourceType.TOPIC, topicOf(subject))) {
       throw ErrorCode.DENIED.because(
@@ -47,7 +50,10 @@ public record SubjectAcls(Access access) {
     return AccessChecks.showsTopic(access, topicOf(subject));
   }
 
-  /** Whether a deny ACL hides the subject. That goes before the right to read references. */
+  /**
+   * Returns whether an ACL explicitly denies DESCRIBE on the subject's topic. That overrides the
+   * permission to read a readable schema's references.
+   */
   public boolean denies(String subject) {
     return access.denies(AclOperation.DESCRIBE, ResourceType.TOPIC, topicOf(subject));
   }
@@ -62,7 +68,10 @@ public record SubjectAcls(Access access) {
     return schema.usedBy().stream().map(VersionKey::subject).anyMatch(this::shows);
   }
 
-  /** The first of these schemas that a subject has which the client may describe. */
+  /**
+   * Returns the first of the schemas that is used by a subject which the client may describe, or
+   * throws a DENIED error.
+   */
   Identified requireAny(List<Identified> schemas) {
     for (Identified each : schemas) {
       if (shows(each)) {

@@ -19,14 +19,17 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * A schema that a client has sent for a subject. The subject has it already if a version has the
- * same normalized form, so no client's spelling makes a new one.
- *
- * @param content with a number for each reference's version
- * @param config the one in effect for the subject
+ * A schema that a client has submitted for a subject, with the searches for an existing version of
+ * it. A version matches if it has the same normalized form, so a different spelling does not create
+ * a new version.
+ * @param content the schema, with each reference resolved to a version number
+ * @param config the subject's effective config
  */
 record Submission(RestCall call, String subject, SchemaContent content, Config config) {
-  /** Throws a {@link RestException} if the body is invalid, or a reference may not be read. */
+  /**
+   * Parses the schema in a request body and resolves its references. Throws a {@link RestException}
+   * if the body is invalid, or the client may not read a reference.
+   */
   static Submission of(RestCall call, String subject, JsonObject body) {
     if (RestCall.read(() -> body.string("schemaType")).filter(Submission::isUnknown).isPresent()) {
       throw ErrorCode.INVALID_SCHEMA.because(
@@ -76,7 +79,10 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
     return call.flag("normalize") || config.normalizes();
   }
 
-  /** The metadata and the rules that a new version gets, from the client, the latest and config. */
+  /**
+   * Returns the metadata and rules for a new version: the client's own, or else the latest
+   * version's, merged with the config's defaults and overrides.
+   */
   DataContract contractOfNewVersion() {
     DataContract own = content.contract();
     return config.applyTo(
@@ -87,8 +93,9 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
   }
 
   /**
-   * The newest version that has this schema, and all that the config would add to it now. A new
-   * overriding rule therefore leads to a new version, even for a schema that the subject has.
+   * Finds the newest version that has the submitted schema and already contains the metadata and
+   * rules that the config would add. A new overriding rule therefore leads to a new version, even
+   * for a known schema.
    */
   Optional<SchemaVersion> findConfigured(Predicate<SchemaVersion> wanted, boolean withDeleted) {
     return find(wanted, withDeleted, config::applyTo);
@@ -99,7 +106,12 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
     return find(wanted, withDeleted, UnaryOperator.identity());
   }
 
-  /** Absent metadata and rules match any. */
+  /**
+   * Finds the newest version with the submitted schema whose metadata and rules match. Metadata or
+   * rules that the submission omits match anything.
+   * @param complete adds the config's defaults and overrides before the comparison, if they are to
+   * count
+   */
   private Optional<SchemaVersion> find(
       Predicate<SchemaVersion> wanted, boolean withDeleted, UnaryOperator<DataContract> complete) {
     DataContract own = content.contract();
@@ -128,7 +140,10 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
     return withSchema(named).or(() -> withSchema(candidates));
   }
 
-  /** Tries the cheapest and most exact comparison first. */
+  /**
+   * Returns the first candidate with the submitted schema. It compares the exact text first, then
+   * the normalized form, then the form of generated code.
+   */
   private Optional<SchemaVersion> withSchema(List<SchemaVersion> candidates) {
     SchemaContent schema = content.withoutContract();
     return candidates.stream()
@@ -140,8 +155,9 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
   }
 
   /**
-   * Whether generated code could spell this version as the client has. Avro's classes inline their
-   * references. Protobuf's descriptors move map entries, which only normalizing clients ignore.
+   * Returns whether the submitted schema could come from code that was generated from this version.
+   * Avro's classes inline their references. Protobuf's descriptors move map entries, which is
+   * ignored only if the client asks for normalization.
    */
   private boolean mayBeSource(SchemaVersion version) {
     return content.type() == SchemaType.AVRO

@@ -7,12 +7,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A request with its endpoint.
- *
- * @param namedContext that of a path which begins with /contexts
- * @param path the decoded segments after the context
- * @param variables of the path, by the names in its pattern
- * @param query the values of each parameter, in their order
+ * A parsed REST request and the endpoint to which it was routed.
+ * @param namedContext the context of a path that begins with /contexts, otherwise empty
+ * @param path the decoded path segments after the context
+ * @param variables the path variables, by their names in the route's pattern
+ * @param query the values of each query parameter, in order
  */
 public record Target(
     RestRequest request,
@@ -28,7 +27,10 @@ public record Target(
         && (path.size() == 3 || path.getLast().equals("schema"));
   }
 
-  /** Whether the version that this means depends on when it is decided. */
+  /**
+   * Returns whether the path has a version that is not a number, such as "latest", so that its
+   * meaning can change over time.
+   */
   public boolean namesLatest() {
     return variables.containsKey("version") && natural(variables.get("version")).isEmpty();
   }
@@ -41,7 +43,10 @@ public record Target(
     return query.getOrDefault(name, List.of());
   }
 
-  /** The context of the subjects that name none. */
+  /**
+   * Returns the context of unqualified subjects in this request: the one in the path, or else the
+   * default context.
+   */
   String context() {
     return namedContext.orElse(Subject.DEFAULT_CONTEXT);
   }
@@ -56,7 +61,10 @@ public record Target(
     return Subject.in(context(), parameter(name).orElse(""));
   }
 
-  /** Empty unless the text is a 32-bit number without a sign. */
+  /**
+   * Parses a non-negative 32-bit integer that consists only of digits. Returns empty for any other
+   * text.
+   */
   static Optional<Integer> natural(String text) {
     boolean hasDigits =
         !text.isEmpty()

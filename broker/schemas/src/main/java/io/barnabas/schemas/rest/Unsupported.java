@@ -14,13 +14,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The endpoints for the records of {@code _schemas} that are not served in full. */
+/**
+ * The REST endpoints that list and discard the records of {@code _schemas} that this registry skips
+ * or serves only in part.
+ */
 final class Unsupported {
   private static final int MAX_SHOWN = 1_000;
   private static final int MAX_KEY_CHARACTERS = 1_200;
   private static final int MAX_FLAWS = 100;
 
-  /** A request on Kafka's port must end within four seconds. */
+  /**
+   * The amount of schema text after which a scan returns a partial result, because a request over
+   * the Kafka protocol must finish within four seconds.
+   */
   private static final int MAX_SCANNED_CHARACTERS = 1 << 20;
 
   record Shown(long offset, String key, String reason, boolean isSkipped) {
@@ -34,9 +40,8 @@ final class Unsupported {
   }
 
   /**
-   * The oldest of the records that the client may see.
-   *
-   * @param count of all
+   * A page of the unsupported records that the client may see, oldest first.
+   * @param count the number of all unsupported records
    */
   record Report(long count, List<Shown> records) {}
 
@@ -52,7 +57,8 @@ final class Unsupported {
   private Unsupported() {}
 
   /**
-   * Parses the stored schemas from an ID on. Loading parses none, so only this finds their flaws.
+   * Handles GET /unsupported/schemas: parses the stored schemas from a given ID on, and lists those
+   * that are invalid. Loading the topic parses no schemas, so only this scan finds them.
    */
   static Outcome scan(RestCall call) {
     List<Unparsable> found = new ArrayList<>();
@@ -95,7 +101,10 @@ final class Unsupported {
         call.page(shown).limit(MAX_SHOWN).map(Shown::of).toList());
   }
 
-  /** A record of no single subject needs the ACL of the topic that it is in. */
+  /**
+   * Returns the subject whose ACL decides whether a client sees the unsupported record. A record
+   * without a single subject needs the ACL of {@code _schemas} itself.
+   */
   private static String guardingSubject(UnsupportedRecord record) {
     return record
         .subject()
@@ -124,7 +133,10 @@ final class Unsupported {
             "");
   }
 
-  /** The tombstone also removes an earlier record with the same key, so that is written again. */
+  /**
+   * Returns the records that delete a skipped record: a tombstone for its key, followed by a copy
+   * of any earlier record with that key that is still served, which the tombstone would remove too.
+   */
   private static List<SchemaRecord> deletion(RestCall call, UnsupportedRecord record) {
     return Stream.concat(
             Stream.of(SchemaRecord.tombstone(record.key())),
@@ -142,8 +154,9 @@ final class Unsupported {
   }
 
   /**
-   * The first record with an ID owns it. If the owner were rewritten or deleted, compaction would
-   * make a skipped record with the same ID the first, and the ID would change its schema.
+   * Refuses a change to a schema ID that a skipped record also has. The first record with an ID
+   * defines its schema. If that record were rewritten or deleted, compaction would make the skipped
+   * record the first, and the ID would change its schema.
    */
   static void requireNoSkippedRecord(RestCall call, SchemaId id) {
     Optional<UnsupportedRecord> skipped = call.registry().unsupported().skippedWith(id);

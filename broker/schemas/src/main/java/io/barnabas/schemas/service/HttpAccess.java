@@ -18,7 +18,7 @@ public record HttpAccess(
     SaslLogins logins,
     BooleanSupplier needsAuthentication,
     boolean needsTls) {
-  /** With the real port. */
+  /** Returns the registry's URL with the port that was actually bound. */
   public String url() {
     String host = address.isAnyAddress() ? "localhost" : address.host();
     return new ListenerAddress(

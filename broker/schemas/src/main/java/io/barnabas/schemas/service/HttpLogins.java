@@ -38,10 +38,16 @@ final class HttpLogins {
   private final Workers checks;
   private final Mutex lock = new Mutex();
 
-  /** By the header's SHA-256, so that no comparison's time tells of a secret. Under the lock. */
+  /**
+   * The accepted logins by the SHA-256 of their Authorization header, so that lookup times reveal
+   * nothing about a secret. Guarded by the lock.
+   */
   private final LinkedHashMap<ByteBuffer, Login> accepted = new LinkedHashMap<>();
 
-  /** The header that each connection's last request was accepted with. Under the lock. */
+  /**
+   * For each connection, the SHA-256 of the Authorization header of its last accepted request.
+   * Guarded by the lock.
+   */
   private final LinkedHashMap<InetSocketAddress, ByteBuffer> ofConnections = new LinkedHashMap<>();
 
   HttpLogins(World world, HttpAccess http) {
@@ -50,7 +56,10 @@ final class HttpLogins {
     checks = new Workers(world, "barnabas-schemas-sign-in", 2, 128, Workers.Stalled.STAYS);
   }
 
-  /** Throws a {@link RestException} unless the client has authenticated, or need not. */
+  /**
+   * Returns the principal of an HTTP request, from its Authorization header or client certificate.
+   * Throws a {@link RestException} if authentication fails, or is required and missing.
+   */
   KafkaPrincipal principal(Request request, Reply reply) throws IOException {
     Optional<String> header = request.head().header("authorization");
     boolean takesLogins = !http.logins().listeners().isEmpty();
@@ -92,12 +101,13 @@ final class HttpLogins {
 
   private Login login(String header, Request request, Reply reply) throws IOException {
     ByteBuffer key = digest(header);
-    // Any other header ends the connection's standing, so a proxy's clients cannot guess through
-    // it.
+    // Only a connection that repeats its last accepted header skips the rate limit, so that a
+    // proxy's clients cannot guess passwords through it.
     boolean goesOn = lock.locked(() -> key.equals(ofConnections.remove(request.remoteAddress())));
     Credentials credentials = Credentials.ofHeader(header);
     if (!goesOn) {
-      // Or a remembered password could be guessed without a limit.
+      // Check the rate limit even for cached logins, or a cached password could be guessed without
+      // limit.
       attempts.chargeAttempt(request.peer(), credentials);
       attempts.refund(request.peer(), credentials);
     }

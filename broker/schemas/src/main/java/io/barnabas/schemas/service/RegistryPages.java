@@ -40,21 +40,36 @@ public final class RegistryPages implements HttpServer.Pages {
   private static final List<String> TYPES =
       List.of(V1, "application/vnd.schemaregistry+json", "application/json");
 
-  /** Confluent's newer clients send it. */
+  /**
+   * The request header by which Confluent's newer clients state that they accept unknown JSON
+   * fields.
+   */
   private static final String TAKES_NEW_FIELDS = "confluent-accept-unknown-properties";
 
   private static final int MAX_BODY_BYTES = 2 << 20;
 
-  /** Shorter bodies are not counted. The limit of connections bounds them. */
+  /**
+   * Bodies up to this size are not charged to the heap share, since the connection limit bounds
+   * their total.
+   */
   private static final int SHORT_BYTES = 2 << 10;
 
-  /** A body is in the heap as bytes, as text, as fields and as a record. */
+  /**
+   * The factor between a body's size and its heap use: it exists as bytes, as text, as parsed
+   * fields and as a record.
+   */
   private static final int COPIES = 4;
 
-  /** Stalled uploads leave this much for the responses that consumers wait for. */
+  /**
+   * The part of the heap share that request bodies may not use, so that stalled uploads leave space
+   * for the responses that consumers wait for.
+   */
   private static final int SPARE_BYTES = 4 << 20;
 
-  /** Outlasts a failover, because older clients do not try again. */
+  /**
+   * How long an HTTP request is retried inside the node. It outlasts a failover, because older
+   * clients do not retry.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Counters counters;
@@ -89,7 +104,8 @@ public final class RegistryPages implements HttpServer.Pages {
         if (request.head().isGetOrHead()) {
           growTo(2L * response.body().length(), 0, held);
         } else {
-          // The change may be made, so it must not be refused.
+          // The change may already have been made, so the response must not be refused for lack of
+          // heap.
           held.take(Math.max(0, 2L * response.body().length() - held.heldBytes()));
         }
         send(response, request, reply);
@@ -113,8 +129,10 @@ public final class RegistryPages implements HttpServer.Pages {
   }
 
   /**
-   * Without authentication, any web page could otherwise use the registry on a developer's machine,
-   * by DNS rebinding under its own name. Programs reach other than loopback addresses by any name.
+   * Refuses changes from web pages, and anonymous requests under a foreign host name that come from
+   * a browser or to a loopback listener. Otherwise any web page could use an unauthenticated
+   * registry on a developer's machine through DNS rebinding. Other programs may use any name for a
+   * non-loopback address.
    */
   private void refuseWebPages(RequestHead head, Client client) {
     if (head.header("origin").isPresent() && !head.isGetOrHead()) {
@@ -155,7 +173,10 @@ public final class RegistryPages implements HttpServer.Pages {
             PATIENCE_NANOS));
   }
 
-  /** Counts only what has arrived, so that a length which is merely announced holds nothing. */
+  /**
+   * Reads the request body as UTF-8. Heap is reserved as the bytes arrive, so that a large
+   * Content-Length alone reserves nothing.
+   */
   private String body(Request request, HeapLease held) throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     OutputStream counting =

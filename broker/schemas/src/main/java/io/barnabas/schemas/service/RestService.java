@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a request on any node. It is first decided on this node's copy, so a read, a refusal and a
- * schema that exists already need no write. Thread-safe; waits on the caller's thread.
+ * Serves a registry request on any node. The request is first evaluated on this node's copy of the
+ * registry, so reads, errors and schemas that already exist need no write; changes are forwarded to
+ * the leader of {@code _schemas}. Thread-safe; blocks the calling thread.
  */
 public final class RestService {
   private static final Logger LOG = LoggerFactory.getLogger(RestService.class);
@@ -42,12 +43,18 @@ public final class RestService {
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(640);
 
-  /** A request on Kafka's port has timed out by then, so its change is not sent to the leader. */
+  /**
+   * A change that is this far past its deadline is not sent to the leader, because a request over
+   * the Kafka protocol has timed out by then.
+   */
   private static final long MAX_LATE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long MAX_QUEUED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** The ACLs and the audit want one of Kafka's APIs. This one carries the registry's operation. */
+  /**
+   * The Kafka API under which registry requests are authorized and audited. DescribeCluster is the
+   * request that carries registry operations.
+   */
   private static final ApiKeys API = ApiKeys.DESCRIBE_CLUSTER;
 
   /**
@@ -82,9 +89,8 @@ public final class RestService {
   }
 
   /**
-   * Never throws.
-   *
-   * @param patienceNanos for how long it tries again, as during a failover
+   * Serves a request and returns its response. Errors become error responses, not exceptions.
+   * @param patienceNanos how long temporary failures, such as a failover, are retried
    */
   public SchemaResponse serve(RestRequest request, Client sender, long patienceNanos) {
     Client client = AuditRecord.atSchemaRegistry(sender);
@@ -116,7 +122,7 @@ public final class RestService {
         if (e.code() == ErrorCode.OUTCOME_UNKNOWN && isIdempotent) {
           inDoubt = Optional.of(e);
         } else if (e.code() == ErrorCode.OUTCOME_UNKNOWN && target.namesLatest()) {
-          // Clients repeat a request after status 503.
+          // Do not respond with status 503: clients would retry, and delete another version.
           throw ErrorCode.INVALID_REQUEST.because(
               "The latest version may or may not be deleted. Look, and delete by its number.");
         } else if (e.code() != ErrorCode.UNAVAILABLE) {
@@ -148,7 +154,8 @@ public final class RestService {
       Outcome written =
           forwarder.write(new SchemaWrite(decision.request(), Optional.of(client.heapLimitKey())));
       written.change().ifPresent(change -> audit(client, change, Errors.NONE));
-      // So that this node's next response has the change, even if the leader fails now.
+      // Catch up, so that this node's next response includes the change even if the leader fails
+      // now.
       var _ = follower.caughtUp();
       return written;
     } catch (RestException e) {
@@ -159,7 +166,11 @@ public final class RestService {
     }
   }
 
-  /** Consumers' look-ups wait neither for the leader nor behind other requests. */
+  /**
+   * Serves a lookup by ID or GUID directly from the local copy if its result can never change;
+   * otherwise returns empty. Consumers' lookups thus wait neither for the leader nor behind other
+   * requests.
+   */
   private Optional<Outcome> ofFixedText(Target target, Access access) {
     try {
       return follower
@@ -172,7 +183,10 @@ public final class RestService {
     }
   }
 
-  /** A refusal, above all a 404, is never given from a state that may be stale. */
+  /**
+   * Evaluates a request on a recent snapshot. If it fails with an error that a newer state could
+   * avoid, above all 404, it is evaluated again on a snapshot that is confirmed to be current.
+   */
   private Decision decide(Target target, Access access) {
     Snapshot recent = follower.recent();
     try {

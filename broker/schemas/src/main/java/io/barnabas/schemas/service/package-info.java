@@ -1,5 +1,5 @@
 /**
- * Owns a request's way through the registry: HTTP, authentication, retries and the audit. Start at
+ * Handles a registry request from end to end: HTTP, authentication, retries and auditing. Start at
  * {@link io.barnabas.schemas.service.RestService}.
  */
 @NullMarked

@@ -23,7 +23,10 @@ final class CanonicalJson {
     return value instanceof Number || value instanceof Boolean ? value.toString() : value;
   }
 
-  /** An array of strings becomes a sorted set. */
+  /**
+   * Returns a JSON array of strings sorted and without duplicates. Other values are returned
+   * unchanged.
+   */
   static Object set(Object value) {
     return value instanceof List<?> elements
             && elements.stream().allMatch(each -> text(each) instanceof String)
@@ -31,7 +34,10 @@ final class CanonicalJson {
         : value;
   }
 
-  /** Changes each value of an object, and leaves out the nulls. */
+  /**
+   * Returns a function that applies {@code change} to each value of a JSON object and drops null
+   * values.
+   */
   static UnaryOperator<Object> eachValue(UnaryOperator<Object> change) {
     return value -> {
       if (!(value instanceof Map<?, ?> map)) {

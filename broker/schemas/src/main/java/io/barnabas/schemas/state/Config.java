@@ -25,7 +25,10 @@ public record Config(JsonObject json) {
   private static final String DEFAULT_METADATA = "defaultMetadata";
   private static final String OVERRIDE_METADATA = "overrideMetadata";
 
-  /** The fields of Confluent's config besides the level and {@link #NORMALIZE}. */
+  /**
+   * The names of the fields of Confluent's config other than the compatibility level and {@link
+   * #NORMALIZE}.
+   */
   public static final List<String> FURTHER_FIELDS =
       List.of(
           ALIAS,
@@ -40,7 +43,9 @@ public record Config(JsonObject json) {
           DEFAULT_RULES,
           OVERRIDE_RULES);
 
-  /** Confluent's registry adds these to the record. They are no settings. */
+  /**
+   * The fields that Confluent's registry adds to a stored config record, which are not settings.
+   */
   private static final List<String> RECORD_FIELDS = List.of("subject", "offset", "ts");
 
   private static final Pattern LEVELS =
@@ -72,7 +77,10 @@ public record Config(JsonObject json) {
     };
   }
 
-  /** Whether a registry that knows only the level and {@link #NORMALIZE} would act otherwise. */
+  /**
+   * Returns whether this config has an effect that a registry would miss if it supported only the
+   * compatibility level and {@link #NORMALIZE}.
+   */
   public boolean changesDefaultBehaviour() {
     return alias().isPresent()
         || compatibilityGroup().isPresent()
@@ -82,7 +90,10 @@ public record Config(JsonObject json) {
             .anyMatch(json::has);
   }
 
-  /** Takes each field that is not set here from a wider scope. An alias is never inherited. */
+  /**
+   * Returns this config with its unset fields filled in from the config of a wider scope. An alias
+   * is never inherited.
+   */
   Config inheriting(Config wider) {
     return new Config(wider.settings().without(List.of(ALIAS)).withAll(settings()));
   }
@@ -104,7 +115,7 @@ public record Config(JsonObject json) {
     return flag(VALIDATE_NEW_SCHEMAS, true);
   }
 
-  /** The subject for which this one stands. */
+  /** Returns the subject for which this config makes its subject an alias, if any. */
   public Optional<String> alias() {
     return text(ALIAS);
   }

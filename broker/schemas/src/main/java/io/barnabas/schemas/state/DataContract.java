@@ -4,16 +4,19 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
-/** The metadata and the rules of a schema. An absent part is inherited, and an empty one is not. */
+/**
+ * The metadata and the rules of a schema. An absent part is inherited from the previous version,
+ * whereas a present but empty part is not.
+ */
 public record DataContract(Optional<Metadata> metadata, Optional<RuleSet> ruleSet) {
-  /** If a version has this property, the registry sets it to the version's number. */
+  /** The metadata property that, if present, the registry sets to the version's number. */
   private static final String VERSION = "confluent:version";
 
   public Optional<String> property(String name) {
     return metadata.flatMap(each -> each.property(name));
   }
 
-  /** Takes each part that is absent here from the other. */
+  /** Returns this contract with its absent metadata or rules taken from the other contract. */
   public DataContract inheriting(DataContract other) {
     return new DataContract(metadata.or(other::metadata), ruleSet.or(other::ruleSet));
   }
@@ -34,7 +37,10 @@ public record DataContract(Optional<Metadata> metadata, Optional<RuleSet> ruleSe
     return property(VERSION).equals(Optional.of(Integer.toString(version)));
   }
 
-  /** The contract as a new version with this number stores it. */
+  /**
+   * Returns this contract with its {@code confluent:version} property, if it has one, set to the
+   * given version number.
+   */
   public DataContract ofVersion(int version) {
     return property(VERSION).isEmpty()
         ? this

@@ -27,7 +27,10 @@ import org.pcollections.TreePMap;
 public record JsonObject(PSortedMap<String, Object> fields) {
   public static final JsonObject EMPTY = new JsonObject(TreePMap.empty());
 
-  /** A token takes some fifty times its text in the heap. */
+  /**
+   * The maximum number of JSON tokens in one object. A parsed token needs about fifty times its
+   * text in the heap.
+   */
   private static final int MAX_TOKENS = 20_000;
 
   private static final int MAX_DEPTH = 32;
@@ -42,7 +45,10 @@ public record JsonObject(PSortedMap<String, Object> fields) {
                   .build())
           .build();
 
-  /** Throws an {@link IllegalArgumentException} unless the text is exactly one object. */
+  /**
+   * Parses a JSON object. Throws an {@link IllegalArgumentException} unless the text is exactly one
+   * object within the size limits.
+   */
   public static JsonObject parse(String text) {
     try (JsonParser in = FACTORY.createParser(text)) {
       if (in.nextToken() == JsonToken.START_OBJECT) {
@@ -162,7 +168,10 @@ public record JsonObject(PSortedMap<String, Object> fields) {
     return new JsonObject(fields.minusAll(names));
   }
 
-  /** The fields of both. The other's replace those with the same name. */
+  /**
+   * Returns the union of both objects' fields. Where names collide, the other object's value is
+   * used.
+   */
   public JsonObject withAll(JsonObject other) {
     return new JsonObject(fields.plusAll(other.fields));
   }

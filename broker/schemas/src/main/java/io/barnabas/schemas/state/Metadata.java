@@ -50,7 +50,10 @@ public record Metadata(JsonObject json) {
         : JsonObject.EMPTY;
   }
 
-  /** The entries of both. The other's replace those with the same name. */
+  /**
+   * Merges two sets of metadata. Where tags or properties have the same name, those of {@code
+   * other} are used.
+   */
   Metadata overriddenBy(Metadata other) {
     return new Metadata(
         json.withAll(other.json)

@@ -7,11 +7,15 @@ import java.util.stream.Stream;
 public enum Mode {
   READWRITE,
   READONLY,
-  /** Applies even to the subjects and contexts that have a mode of their own. */
+  /**
+   * A read-only mode that also overrides the modes that subjects and contexts have of their own.
+   */
   READONLY_OVERRIDE,
   IMPORT;
 
-  /** Empty for a mode that only another registry has. */
+  /**
+   * Returns the mode with this name, ignoring case, or empty if this registry does not support it.
+   */
   public static Optional<Mode> named(String name) {
     return Stream.of(values()).filter(each -> each.name().equalsIgnoreCase(name)).findFirst();
   }

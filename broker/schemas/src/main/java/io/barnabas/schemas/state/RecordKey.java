@@ -2,7 +2,7 @@ package io.barnabas.schemas.state;
 
 /** The parsed key of a record of {@code _schemas}. */
 sealed interface RecordKey {
-  /** Confluent's cloud service has further tenants. Its other registries have only this one. */
+  /** The only supported tenant. Only Confluent's cloud service has others. */
   String TENANT = "default";
 
   record OfVersion(VersionKey version) implements RecordKey {}
@@ -18,7 +18,10 @@ sealed interface RecordKey {
 
   record Noop() implements RecordKey {}
 
-  /** Throws an {@link IllegalArgumentException} if the key is malformed or of an unknown type. */
+  /**
+   * Parses the JSON key of a {@code _schemas} record. Throws an {@link IllegalArgumentException} if
+   * the key is malformed or of an unknown type.
+   */
   static RecordKey parse(String text) {
     JsonObject key = JsonObject.parse(text);
     String type = key.string("keytype").orElseThrow(() -> JsonObject.missing("keytype"));

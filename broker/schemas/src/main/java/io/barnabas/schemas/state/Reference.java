@@ -1,9 +1,9 @@
 package io.barnabas.schemas.state;
 
 /**
- * A schema that another one uses.
- *
- * @param name under which it is used: a type of Avro, an import of Protobuf, or a $ref
+ * A reference from one schema to a version of another subject.
+ * @param name the name by which the schema uses it: an Avro type, a Protobuf import, or a JSON
+ * Schema $ref
  */
 public record Reference(String name, String subject, int version) {
   static Reference read(JsonObject json) {
@@ -13,7 +13,10 @@ public record Reference(String name, String subject, int version) {
         json.integer("version").orElseThrow(() -> JsonObject.missing("version of a reference")));
   }
 
-  /** The version that a schema of this context means by the reference. */
+  /**
+   * Returns the version to which this reference points, when it appears in a schema of the given
+   * context.
+   */
   public VersionKey target(String context) {
     return new VersionKey(Subject.in(context, subject).qualified(), version);
   }

@@ -7,14 +7,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The state after some records of {@code _schemas}. Subjects are {@link Subject#qualified}.
- *
+ * The immutable state of the schema registry after replaying a prefix of {@code _schemas}. Subject
+ * names are {@link Subject#qualified}.
  * @param modes the mode's name for each subject or context that has one
- * @param contexts an empty text for each context that has a record. It may have no subjects
- * @param otherKeys for a key as it is written here, how another registry has spelled it. A
- *     tombstone must have the same bytes, or compaction would bring the old record back
- * @param highestId of all schemas that have ever been seen, in any context
- * @param signedBy the cluster that has written the last record; empty after another registry's
+ * @param contexts the contexts that have a record, each mapped to an empty string. A context may
+ * have no subjects.
+ * @param otherKeys maps a record key as this registry writes it to another registry's spelling of
+ * it. A tombstone must have the same bytes, or compaction would bring the old record back.
+ * @param highestId the highest schema ID ever seen, in any context
+ * @param signedBy the ID of the cluster that wrote the last record; empty if another registry wrote
+ * it
  */
 public record Registry(
     SchemaIndex index,
@@ -37,7 +39,7 @@ public record Registry(
           0,
           Optional.empty());
 
-  /** An upper estimate. */
+  /** Returns an upper estimate of the heap that this state uses. */
   public long heapBytes() {
     return index.heapBytes()
         + configs.heapBytes()
@@ -52,30 +54,45 @@ public record Registry(
     return replay(record, offset, _ -> {});
   }
 
-  /** The same, and reports the record if it is not served in full. */
+  /**
+   * Returns the state after applying a record, and calls {@code onUnsupported} if the record is
+   * skipped or served only in part.
+   */
   public Registry replay(
       SchemaRecord record, long offset, Consumer<UnsupportedRecord> onUnsupported) {
     return new Replay(this, record, offset, onUnsupported).result();
   }
 
-  /** The state after a record whose value cannot be read for this reason. */
+  /**
+   * Returns the state after skipping a record whose value cannot be read. The record is listed as
+   * unsupported with the given reason.
+   */
   public Registry skipping(
       String key, long offset, String reason, Consumer<UnsupportedRecord> onUnsupported) {
     return new Replay(this, new SchemaRecord(key, Optional.of("")), offset, onUnsupported)
         .skipping(reason);
   }
 
-  /** An empty state for reading the topic again, which gives out none of the same IDs. */
+  /**
+   * Returns an empty state for reading the topic again. It keeps the highest ID, so that no ID is
+   * assigned twice.
+   */
   public Registry forReload() {
     return EMPTY.signed(highestId, Optional.empty());
   }
 
-  /** The same state, which leaves out so many IDs. */
+  /**
+   * Returns this state with the highest ID raised by {@code ids}, so that these IDs are never
+   * assigned.
+   */
   public Registry withGap(int ids) {
     return signed((int) Math.min((long) highestId + ids, Integer.MAX_VALUE), signedBy);
   }
 
-  /** The records, each after a tombstone for another spelling of a key that it deletes. */
+  /**
+   * Returns the records with an extra tombstone before each tombstone whose key another registry
+   * has spelled differently.
+   */
   public List<SchemaRecord> withOtherKeys(List<SchemaRecord> records) {
     List<SchemaRecord> all = new ArrayList<>();
     for (SchemaRecord each : records) {
@@ -87,7 +104,10 @@ public record Registry(
     return all;
   }
 
-  /** The record of what is served under a key; empty if nothing is, or the key is malformed. */
+  /**
+   * Returns a record that recreates the version, config or mode currently served under this key.
+   * Returns empty if there is none, or the key is malformed.
+   */
   public Optional<SchemaRecord> recordOf(String key) {
     RecordKey parsed;
     try {
@@ -105,7 +125,10 @@ public record Registry(
     };
   }
 
-  /** The version that has this key, if it is served. */
+  /**
+   * Returns the schema version that a partly supported record defines, or empty if the record is
+   * not a served version.
+   */
   public Optional<SchemaVersion> versionOf(UnsupportedRecord servedInPart) {
     return RecordKey.parse(servedInPart.key()) instanceof RecordKey.OfVersion(VersionKey version)
         ? index.version(version)
@@ -121,7 +144,10 @@ public record Registry(
     return configs.get(subject).map(JsonObject::parse).map(Config::new);
   }
 
-  /** Each field comes from the subject, else from its context, else from the global context. */
+  /**
+   * Returns a subject's effective config. Each field comes from the subject, else from its context,
+   * else from the global context.
+   */
   public Config configInEffect(String subject) {
     Config config = ownConfig(subject).orElse(new Config(JsonObject.EMPTY));
     for (String scope : scopesOf(subject)) {
@@ -130,7 +156,10 @@ public record Registry(
     return config;
   }
 
-  /** The name of the mode, which is inherited like a config. */
+  /**
+   * Returns the name of a subject's effective mode: its own, else its context's, else the global
+   * one, else READWRITE. READONLY_OVERRIDE in a wider scope takes precedence.
+   */
   public String modeInEffect(String subject) {
     List<String> inherited =
         scopesOf(subject).stream().flatMap(each -> modes.get(each).stream()).toList();

@@ -49,7 +49,10 @@ final class Replay {
     }
   }
 
-  /** If the record names an ID, that ID is not given out again. */
+  /**
+   * Returns the state with the record listed as skipped for this reason. If the record has a schema
+   * ID, that ID is never assigned again.
+   */
   Registry skipping(String reason) {
     Optional<RecordKey> key = unlessMalformed(() -> Optional.of(RecordKey.parse(record.key())));
     String ownKey = key.map(RecordKey::text).orElse(record.key());
@@ -118,7 +121,10 @@ final class Replay {
         .orElse(after);
   }
 
-  /** Names all reasons, because discarding the notice accepts them all. */
+  /**
+   * Returns the reasons why a version cannot be served in full, or empty if it can. All reasons are
+   * listed, because an operator that discards the notice accepts them all.
+   */
   private static Optional<String> unservedPartOf(SchemaVersion version) {
     List<String> reasons = new ArrayList<>();
     Subject subject = Subject.of(version.subject());
@@ -126,7 +132,8 @@ final class Replay {
       reasons.add("No path can name the version's subject, so it is served only by its ID.");
     }
     DataContract contract = version.content().contract();
-    // Each version that was registered here has its GUID stored, and its keys have not moved.
+    // A stored GUID means that the version was registered in this registry, so its encryption keys
+    // were never in the registry that was replaced.
     if (!version.isGuidStored() && contract.ruleSet().filter(RuleSet::encrypts).isPresent()) {
       reasons.add(
           "The version's rules encrypt, and this registry has no keys. Keep the DEK registry, and"
@@ -187,7 +194,10 @@ final class Replay {
     return state.with(after);
   }
 
-  /** Removes soft-deleted versions. A record without a subject does so in all contexts. */
+  /**
+   * Applies a CLEAR_SUBJECT record, which removes the soft-deleted versions of a subject or
+   * context. An empty subject means all contexts.
+   */
   private static Registry cleared(Registry state, String subject) {
     Subject scope =
         subject.isEmpty() ? new Subject(Subject.GLOBAL_CONTEXT, "") : Subject.of(subject);

@@ -18,7 +18,7 @@ public record RuleSet(JsonObject json) {
   private static final String MIGRATION = "migrationRules";
   private static final List<String> LISTS = List.of(MIGRATION, "domainRules", "encodingRules");
 
-  /** In the order in which Confluent's registry hashes them. */
+  /** The fields of a rule, in the order in which Confluent's registry hashes them. */
   private static final List<String> RULE_FIELDS =
       List.of(
           "name",
@@ -41,7 +41,9 @@ public record RuleSet(JsonObject json) {
   private static final List<String> OTHER_MODES = List.of("WRITE", "READ", "WRITEREAD");
   private static final Pattern NAME = Pattern.compile("[\\p{L}_][\\p{L}\\p{Nd}_-]{0,255}");
 
-  /** Follows the constants that the constructor uses. */
+  /**
+   * A rule set without rules. It must be declared after the constants that the constructor uses.
+   */
   public static final RuleSet EMPTY = new RuleSet(JsonObject.EMPTY);
 
   public RuleSet {
@@ -69,7 +71,10 @@ public record RuleSet(JsonObject json) {
         : rule;
   }
 
-  /** The rules of both. The other's come last, and replace those with the same name. */
+  /**
+   * Merges two rule sets. The rules of {@code other} come last, and replace rules with the same
+   * name.
+   */
   RuleSet overriddenBy(RuleSet other) {
     JsonObject merged = json.withAll(other.json);
     for (String list : LISTS) {

@@ -15,10 +15,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What a schema ID stands for.
- *
- * @param metadata a JSON object as its record spells it. {@link #contract} gives its meaning
- * @param ruleSet likewise
+ * The content that a schema ID identifies: the schema's type, text, references, metadata and rules.
+ * @param metadata a JSON object as its record spells it; {@link #contract} parses it
+ * @param ruleSet a JSON object as its record spells it; {@link #contract} parses it
  */
 public record SchemaContent(
     SchemaType type,
@@ -31,7 +30,10 @@ public record SchemaContent(
     references = List.copyOf(references);
   }
 
-  /** Reads the fields that requests and records share. Throws as {@link JsonObject} does. */
+  /**
+   * Reads the schema fields that REST requests and stored records have in common. Throws an {@link
+   * IllegalArgumentException} if one is missing or malformed.
+   */
   public static SchemaContent read(JsonObject json) {
     String type = json.string("schemaType").orElse(SchemaType.AVRO.name());
     return new SchemaContent(
@@ -48,7 +50,8 @@ public record SchemaContent(
   }
 
   /**
-   * The fields for {@link #read}. Old clients refuse unknown fields, so empty ones are left out.
+   * Returns the schema as JSON fields for a record or a response. Empty fields are omitted, because
+   * old clients reject unknown fields.
    */
   public Map<String, Object> fields() {
     Map<String, Object> fields = new LinkedHashMap<>();
@@ -118,8 +121,8 @@ public record SchemaContent(
   }
 
   /**
-   * The MD5 that becomes a new schema's GUID, as in Confluent's registry. It leaves out the type,
-   * and proves no equality.
+   * Returns the MD5 hash that becomes a new schema's GUID, as in Confluent's registry. It does not
+   * cover the schema type, and equal hashes do not prove that schemas are equal.
    */
   public UUID hash() {
     MessageDigest md5 = digestOfSchema();

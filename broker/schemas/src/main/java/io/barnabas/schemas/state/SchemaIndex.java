@@ -17,12 +17,11 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * All versions, with their indexes.
- *
- * @param versions in the order of subjects and versions
- * @param hashes the GUIDs and the {@link SchemaContent#hash} of each ID; most often they are equal
- * @param referrers the versions that refer to a version
- * @param heapBytes an upper estimate
+ * An immutable index of all schema versions by subject, ID, hash and reference.
+ * @param versions ordered by subject and version
+ * @param hashes the GUIDs and the {@link SchemaContent#hash} of each ID; usually they are equal
+ * @param referrers for each version, the versions that refer to it
+ * @param heapBytes an upper estimate of the heap used
  */
 public record SchemaIndex(
     PSortedMap<VersionKey, SchemaVersion> versions,
@@ -34,7 +33,10 @@ public record SchemaIndex(
   static final SchemaIndex EMPTY =
       new SchemaIndex(TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), 0);
 
-  /** The objects and tree nodes of each, without their texts. */
+  /**
+   * The estimated heap overhead of one version, without its strings. The following constants do the
+   * same for an ID, a GUID and a reference.
+   */
   private static final int VERSION_BYTES = 240;
 
   private static final int ID_BYTES = 380;
@@ -42,10 +44,11 @@ public record SchemaIndex(
   private static final int REFERENCE_BYTES = 220;
 
   /**
-   * A schema with an ID. The first record of an ID decides its content, whatever later ones say.
-   *
-   * @param otherGuids those that Confluent's registry or an earlier release has given it
-   * @param usedBy never empty
+   * A schema ID with its content and the versions that use it. The first record with an ID defines
+   * its content, whatever later records say.
+   * @param otherGuids further GUIDs that Confluent's registry or an earlier release has given the
+   * schema
+   * @param usedBy the versions that have this ID; never empty
    */
   public record Identified(
       SchemaId id,
@@ -81,7 +84,10 @@ public record SchemaIndex(
           .filter(each -> each.subject().equals(subject));
     }
 
-    /** Whether a subject of this name in the ID's context has the ID. */
+    /**
+     * Returns whether the subject with this unqualified name, in this ID's context, has a version
+     * with this ID.
+     */
     public boolean isOfName(String name) {
       return versionIn(new Subject(id.context(), name).qualified()).isPresent();
     }
@@ -129,7 +135,10 @@ public record SchemaIndex(
         .filter(each -> withDeleted || !each.isDeleted());
   }
 
-  /** The versions that a subject or a context {@link Subject#covers}. */
+  /**
+   * Returns the versions of one subject, of all subjects in a context, or, for the global context,
+   * of all subjects.
+   */
   public Stream<SchemaVersion> within(Subject scope, boolean withDeleted) {
     if (!scope.isWholeContext()) {
       return newestOf(scope.qualified(), withDeleted);
@@ -159,13 +168,14 @@ public record SchemaIndex(
         .filter(each -> withDeleted || !each.isDeleted());
   }
 
-  /** The versions that refer to one. */
+  /** Returns the versions that directly refer to the target version. */
   public Stream<SchemaVersion> referringTo(VersionKey target, boolean withDeleted) {
     return all(referrers.getOrDefault(target, TreePSet.empty()), withDeleted);
   }
 
   /**
-   * Whether a version of a wanted subject includes this one, perhaps through further references.
+   * Returns whether any version of a subject that matches {@code wanted} refers to this version,
+   * directly or indirectly.
    */
   public boolean isPartOf(VersionKey part, Predicate<String> wanted) {
     Set<VersionKey> seen = new HashSet<>();
@@ -204,7 +214,10 @@ public record SchemaIndex(
         : found;
   }
 
-  /** The GUID that releases up to {@code barnabas.version} 3 give this ID, if it is another one. */
+  /**
+   * Returns the GUID that releases up to {@code barnabas.version} 3 compute for this ID, or empty
+   * if they use the same GUID as this release.
+   */
   public Optional<UUID> earlierGuid(SchemaId id) {
     return byId(id)
         .filter(schema -> !schema.otherGuids().isEmpty())
@@ -226,7 +239,10 @@ public record SchemaIndex(
         .map(each -> byId(each.id()).orElseThrow());
   }
 
-  /** Whether consumers would decode this version's records with another version's schema. */
+  /**
+   * Returns whether the version's ID already belongs to a different schema, with which consumers
+   * would wrongly decode this version's records.
+   */
   boolean hasOtherSchemaWithIdOf(SchemaVersion version) {
     return byId(version.schemaId())
         .filter(known -> !known.usedBy().minus(version.key()).isEmpty())
@@ -290,7 +306,10 @@ public record SchemaIndex(
         heapBytes - bytesOf(removed, schema) - (isLast ? bytesOf(schema) : 0));
   }
 
-  /** A version shares its ID's content, unless another registry has written them differently. */
+  /**
+   * Estimates a version's heap use. Its content is counted only if it differs from the content of
+   * its ID, which is otherwise shared.
+   */
   private static long bytesOf(SchemaVersion version, Identified schema) {
     return bytesOf(version)
         + (version.content().equals(schema.content()) ? 0 : bytesOf(version.content()));
@@ -310,7 +329,10 @@ public record SchemaIndex(
         + (long) OTHER_GUID_BYTES * schema.otherGuids().size();
   }
 
-  /** IDs and the targets of references have a copy of the name, unless it is the default one. */
+  /**
+   * Estimates the heap for one copy of a context's name, as held by each ID and reference target.
+   * The default context's name is shared.
+   */
   private static long bytesOfContext(String context) {
     return context.equals(Subject.DEFAULT_CONTEXT) ? 0 : HeapShare.bytesOf(context);
   }

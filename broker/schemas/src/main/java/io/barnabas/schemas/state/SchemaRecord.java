@@ -26,13 +26,19 @@ public record SchemaRecord(String key, Optional<String> value) {
   static final String CONTEXT = "CONTEXT";
   static final String NOOP = "NOOP";
 
-  /** Marks a version of which the operator knows that it is not served in full. */
+  /**
+   * The record field that marks a version as accepted by an operator although it is not served in
+   * full.
+   */
   private static final String ACCEPTED = "barnabasAccepted";
 
   /** Confluent's registry stores the GUID in this field if it has encrypted some metadata. */
   private static final String MD5 = "md5";
 
-  /** Fields that are kept in a version's record, but that no client needs. */
+  /**
+   * The fields that are preserved in a version's record, but not served, since no client needs
+   * them.
+   */
   private static final List<String> RECORD_FIELDS = List.of(MD5, "offset", "ts");
 
   private static final Set<String> KNOWN_FIELDS =
@@ -124,7 +130,7 @@ public record SchemaRecord(String key, Optional<String> value) {
     return value.has(ACCEPTED);
   }
 
-  /** Deletes a version permanently. */
+  /** Returns the tombstone that permanently deletes a version. */
   public static SchemaRecord tombstone(VersionKey version) {
     return tombstone(keyOf(version));
   }
@@ -133,7 +139,10 @@ public record SchemaRecord(String key, Optional<String> value) {
     return new SchemaRecord(key, Optional.empty());
   }
 
-  /** Adds or removes a context. Confluent's registry searches only those that have this record. */
+  /**
+   * Returns the record that adds or removes a context. Confluent's registry searches only contexts
+   * that have such a record.
+   */
   public static SchemaRecord context(String name, boolean exists) {
     return new SchemaRecord(
         Json.of(new ContextKey(CONTEXT, RecordKey.TENANT, name, 0)),
@@ -150,24 +159,31 @@ public record SchemaRecord(String key, Optional<String> value) {
     return new SchemaRecord(keyOf(CONFIG, subject), config.map(JsonObject::text));
   }
 
-  /** Likewise for a mode. */
+  /**
+   * Returns the record that sets the mode of a subject or context, or a tombstone if the mode is
+   * empty.
+   */
   public static SchemaRecord mode(String subject, Optional<String> mode) {
     return new SchemaRecord(
         keyOf(MODE, subject), mode.map(each -> Json.of(new ModeValue(named(subject), each))));
   }
 
   /**
-   * Ends each write. Other registries skip its key. It keeps the highest ID after that schema is
-   * deleted, and tells this cluster that it was the last to write.
-   *
-   * @param offset that this record is to get. At another one, it is a copy or has lost a race
+   * Returns the NOOP record that ends each batch that this registry writes, and that other
+   * registries ignore. It preserves the highest ID after that schema is deleted, and shows that
+   * this cluster wrote the topic last.
+   * @param offset the offset that this record should get. At any other offset it is a copy or has
+   * lost a race with another writer.
    */
   public static SchemaRecord signature(String clusterId, long offset, int highestId) {
     return new SchemaRecord(
         noopKey(), Optional.of(Json.of(new Signature(clusterId, offset, highestId))));
   }
 
-  /** Returns this, or throws an {@link IllegalArgumentException} if it would not be read back. */
+  /**
+   * Returns this record after checking that it can be encoded and parsed again. Throws an {@link
+   * IllegalArgumentException} otherwise.
+   */
   public SchemaRecord readable() {
     if (!UTF_8.newEncoder().canEncode(key + value.orElse(""))) {
       throw new IllegalArgumentException("Its text has half of a surrogate pair.");
@@ -188,7 +204,10 @@ public record SchemaRecord(String key, Optional<String> value) {
     return Json.of(new SubjectKey(type, named(subject), 0));
   }
 
-  /** The default context as a whole is written as null. */
+  /**
+   * Returns the subject field for a record's JSON. It is empty, and written as null, for the
+   * default context as a whole.
+   */
   private static Optional<String> named(String subject) {
     return subject.isEmpty() ? Optional.empty() : Optional.of(subject);
   }

@@ -3,10 +3,10 @@ package io.barnabas.schemas.state;
 import java.util.Optional;
 
 /**
- * The configs of subjects and contexts.
- *
- * @param texts a JSON object for each that has a config
- * @param aliases from those texts, so that the check of a produced record parses no JSON
+ * The stored configs of subjects and contexts.
+ * @param texts the config as a JSON object, by subject or context
+ * @param aliases the alias targets in those configs, so that validating a produced record needs no
+ * JSON parsing
  */
 public record StoredConfigs(TextMap texts, TextMap aliases) {
   static final StoredConfigs NONE = new StoredConfigs(TextMap.EMPTY, TextMap.EMPTY);

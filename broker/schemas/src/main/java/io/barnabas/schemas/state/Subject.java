@@ -10,10 +10,13 @@ package io.barnabas.schemas.state;
 public record Subject(String context, String name) {
   public static final String DEFAULT_CONTEXT = ".";
 
-  /** Has no schemas. Its config and its mode apply to each context that has none of its own. */
+  /**
+   * The name of the global context. It has no schemas; its config and mode apply to each context
+   * that has none of its own.
+   */
   public static final String GLOBAL_CONTEXT = ".__GLOBAL";
 
-  /** Begins each subject that names its context. */
+  /** The prefix of a subject name that includes its context. */
   public static final String QUALIFIER = ":.";
 
   /** Reads a subject that is in the default context unless it names another one. */
@@ -50,7 +53,10 @@ public record Subject(String context, String name) {
     return name.isEmpty();
   }
 
-  /** Whether this is the other subject, its context, or the global context. */
+  /**
+   * Returns whether this scope includes the other subject: it is the same subject, its context, or
+   * the global context.
+   */
   public boolean covers(Subject other) {
     return isWholeContext()
         ? context.equals(other.context) || context.equals(GLOBAL_CONTEXT)

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/** Texts by their names, with an upper estimate of their heap. */
+/** An immutable sorted map of strings, with an upper estimate of its heap use. */
 public record TextMap(PSortedMap<String, String> texts, long heapBytes) {
   static final TextMap EMPTY = new TextMap(TreePMap.empty(), 0);
 

@@ -18,7 +18,10 @@ public record UnsupportedRecords(
     PSortedMap<String, UnsupportedRecord> listed, long unlisted, long heapBytes) {
   static final UnsupportedRecords NONE = new UnsupportedRecords(TreePMap.empty(), 0, 0);
 
-  /** A topic full of other data must not use up the heap for schemas. */
+  /**
+   * The maximum heap for the list of unsupported records, so that a topic full of other data cannot
+   * use up the heap for schemas.
+   */
   private static final int MAX_BYTES = 1 << 20;
 
   private static final int ENTRY_BYTES = 200;
@@ -51,7 +54,10 @@ public record UnsupportedRecords(
             listed.minus(ownKey), unlisted, heapBytes - bytesOf(ownKey, removed));
   }
 
-  /** A record with an ID is always listed, because the list protects that ID. */
+  /**
+   * Returns a copy with the record added. If the list is full the record is only counted, unless it
+   * has a schema ID, because the list protects such IDs.
+   */
   UnsupportedRecords with(String ownKey, UnsupportedRecord record) {
     UnsupportedRecords others = without(ownKey);
     long bytes = others.heapBytes + bytesOf(ownKey, record);
@@ -60,7 +66,10 @@ public record UnsupportedRecords(
         : new UnsupportedRecords(others.listed.plus(ownKey, record), unlisted, bytes);
   }
 
-  /** The subject and the context are each no longer than the key. */
+  /**
+   * Estimates the heap use of one entry. The key's size is counted three times, as a bound for the
+   * key, the subject and the context.
+   */
   private static long bytesOf(String ownKey, UnsupportedRecord record) {
     return ENTRY_BYTES
         + HeapShare.bytesOf(ownKey)

@@ -18,12 +18,18 @@ import java.util.Optional;
 
 /** Runs a request's endpoint on a snapshot. Thread-safe. */
 public record Decider(WriteGuard guard, NormalForms normalForms, HeapAllowance heap) {
-  /** Throws a {@link RestException} if the request is refused. May compute for seconds. */
+  /**
+   * Runs the request's endpoint on a snapshot, without writing anything. May take seconds. Throws a
+   * {@link RestException} if the request is refused.
+   */
   public Outcome decide(Target target, Snapshot state, Access access) {
     return decide(target, state, access, true);
   }
 
-  /** The same, but empty if a schema would have to be parsed. */
+  /**
+   * Runs the request's endpoint on a snapshot like {@link #decide}, but returns empty if a schema
+   * would have to be parsed.
+   */
   public Optional<Outcome> decideWithoutParsing(Target target, Snapshot state, Access access) {
     try {
       return Optional.of(decide(target, state, access, false));

@@ -4,9 +4,9 @@ import io.barnabas.world.heap.HeapAllowance;
 import java.util.Arrays;
 
 /**
- * Divides the last part of the registry's heap among users, so that one user cannot fill it. The
- * leader of {@code _schemas} counts in memory, so a new leader begins anew. For the writer's
- * thread.
+ * Limits how much each user may add once the registry's heap share is 80% full, so that one user
+ * cannot fill it. The leader of {@code _schemas} keeps the counts in memory, so a new leader starts
+ * from zero. Used only by the writer's thread.
  */
 final class HeapRations {
   private static final int RATIONED_FROM_PERCENT = 80;

@@ -13,17 +13,17 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A change that a node sends to the leader of {@code _schemas}. The node has checked its ACLs.
- *
- * @param user the client, for its ration of the heap; empty from a node of an earlier release
+ * A registry change that a node forwards to the leader of {@code _schemas}. The sending node has
+ * already checked the ACLs.
+ * @param user the client, for its per-user heap limit; empty from a node of an earlier release
  */
 public record SchemaWrite(RestRequest request, @Json.OmitEmpty Optional<String> user)
     implements OperationRequest<SchemaWrite.Result> {
   /**
-   * The leader's decision.
-   *
-   * @param code that of a refusal, with its sentence in the body
-   * @param deed what was changed, as in the audit; empty if nothing was
+   * The leader's response to a forwarded change.
+   * @param code the error code if the change was refused, in which case the body is the error
+   * message
+   * @param deed the kind of change for the audit log; empty if nothing was changed
    */
   public record Result(
       Optional<ErrorCode> code,
@@ -49,7 +49,10 @@ public record SchemaWrite(RestRequest request, @Json.OmitEmpty Optional<String> 
           Optional.of(code), String.valueOf(refusal.getMessage()), Optional.empty(), "", "");
     }
 
-    /** Throws the refusal, if there is one. */
+    /**
+     * Converts this result back to an outcome, or throws a {@link RestException} if the leader
+     * refused the change.
+     */
     Outcome outcome() {
       if (code.isPresent()) {
         throw code.get().because("%s", body);

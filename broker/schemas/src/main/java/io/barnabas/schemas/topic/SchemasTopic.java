@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 public record SchemasTopic(Uuid id, int leader, int leaderEpoch, int partitions) {
   public static final String NAME = SchemasProtection.TOPIC;
 
-  /** Holds the largest request's schema. */
+  /** The topic's max.message.bytes, large enough for the schema of the largest allowed request. */
   private static final int MAX_MESSAGE_BYTES = 3 << 20;
 
   public static InternalTopic declaration() {
@@ -31,7 +31,10 @@ public record SchemasTopic(Uuid id, int leader, int leaderEpoch, int partitions)
             "segment.bytes", Integer.toString(64 << 20)));
   }
 
-  /** Empty if the topic does not exist. */
+  /**
+   * Returns the topic's ID, leader and partition count in this image, or empty if {@code _schemas}
+   * does not exist.
+   */
   static Optional<SchemasTopic> in(ClusterImage image) {
     return image
         .topicByName(NAME)

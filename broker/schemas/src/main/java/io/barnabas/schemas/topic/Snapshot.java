@@ -4,12 +4,12 @@ import io.barnabas.schemas.state.Registry;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The state after the replicated records below an offset.
- *
+ * The registry's state after replaying the committed records of {@code _schemas} below an offset.
  * @param topicId zero while the topic does not exist
- * @param leaderEpoch of the last leader that has confirmed these records
- * @param batchEpoch that of the last batch, by which a leader tells whether its log differs
- * @param skippedRecords how many were malformed, or not served for another reason
+ * @param leaderEpoch the epoch of the last leader that has confirmed these records
+ * @param batchEpoch the leader epoch of the last batch read, which a fetch sends so that the leader
+ * can detect divergence
+ * @param skippedRecords the number of records that were malformed, or not served for another reason
  */
 public record Snapshot(
     Uuid topicId,
@@ -20,7 +20,10 @@ public record Snapshot(
     long skippedRecords) {
   static final Snapshot NO_TOPIC = new Snapshot(Uuid.ZERO_UUID, -1, 0, -1, Registry.EMPTY, 0);
 
-  /** Whether it has all that this leader had replicated up to an offset. */
+  /**
+   * Returns whether this snapshot is of the same topic, is confirmed in the topic's leader epoch or
+   * a later one, and includes all records below {@code endOffset}.
+   */
   boolean reaches(SchemasTopic topic, long endOffset) {
     return topicId.equals(topic.id()) && leaderEpoch >= topic.leaderEpoch() && offset >= endOffset;
   }

@@ -33,8 +33,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks brokers, this one too, with Kafka's own requests. Each method waits for a bounded time, and
- * throws a {@link RestException} if there is no usable response. Thread-safe.
+ * Reads {@code _schemas} and related state from brokers, including this one, with ordinary Kafka
+ * requests. Each method blocks for a bounded time, and throws a {@link RestException} if there is
+ * no usable response. Thread-safe.
  */
 public final class TopicClient implements AutoCloseable {
   private static final int TIMEOUT_MS = 1_500;
@@ -48,8 +49,7 @@ public final class TopicClient implements AutoCloseable {
   private final InternalClient.Brokers brokers;
 
   /**
-   * Some records.
-   *
+   * The result of one fetch from {@code _schemas}.
    * @param hasDiverged whether the leader's log no longer has the records that were read before
    */
   record Fetched(MemoryRecords records, long highWatermark, boolean hasDiverged) {}
@@ -59,7 +59,10 @@ public final class TopicClient implements AutoCloseable {
     brokers = node.client().toBrokers("barnabas-schemas-", PeerLimits.forControl());
   }
 
-  /** Waits until this node knows the topic's present leader, if there is one. */
+  /**
+   * Waits until this node's metadata image has caught up with the active controller, so that it has
+   * the topic's current leader.
+   */
   void refreshImage() {
     var _ =
         await(
@@ -68,7 +71,10 @@ public final class TopicClient implements AutoCloseable {
             TIMEOUT_MS);
   }
 
-  /** The high watermark. A new leader refuses until that covers all acknowledged records. */
+  /**
+   * Asks the leader for the high watermark of {@code _schemas}. A new leader refuses until its high
+   * watermark covers all acknowledged records.
+   */
   long endOffset(SchemasTopic topic) {
     return listOffset(topic, ListOffsetsRequest.LATEST_TIMESTAMP);
   }
@@ -98,7 +104,8 @@ public final class TopicClient implements AutoCloseable {
   }
 
   /**
-   * The records after a snapshot's. Must run on a platform thread, because it may read the disk.
+   * Fetches the records that follow a snapshot's offset. Must run on a platform thread, because it
+   * may read the disk.
    */
   Fetched fetch(SchemasTopic topic, Snapshot after) {
     var partition =

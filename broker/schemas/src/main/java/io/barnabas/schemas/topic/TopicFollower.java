@@ -28,7 +28,7 @@ public final class TopicFollower {
 
   private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
 
-  /** The pause while a request waits, or after a failure. */
+  /** The pause between fetches while a request is waiting for a newer state. */
   private static final long HURRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -43,10 +43,13 @@ public final class TopicFollower {
   private final Monitor monitor;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /** Empty until the topic has been read to its end once. Written under the monitor. */
+  /**
+   * The latest snapshot that reached the high watermark; empty until the topic has been read to its
+   * end once. Written under the monitor.
+   */
   private volatile Optional<Snapshot> loaded = Optional.empty();
 
-  /** Why the last fetch has failed. */
+  /** The reason why the last fetch failed, or empty if it succeeded. */
   private volatile Optional<String> failure = Optional.empty();
 
   private volatile Optional<WorldThread> thread = Optional.empty();
@@ -107,7 +110,10 @@ public final class TopicFollower {
     signal.pause(waiting.get() > 0 ? HURRY_NANOS : RETRY_NANOS);
   }
 
-  /** The state as of the last fetch, unless that was of a topic that is gone. Never waits. */
+  /**
+   * Returns the latest snapshot without blocking. Returns empty if the current {@code _schemas}
+   * topic has not been read to its end yet.
+   */
   public Optional<Snapshot> loaded() {
     Optional<TopicImage> topic = node.image().topicByName(SchemasTopic.NAME);
     return topic.isEmpty()
@@ -116,15 +122,18 @@ public final class TopicFollower {
   }
 
   /**
-   * The leader's state, or the last known one while the leader does not respond. So clients go on
-   * with the schemas that exist.
+   * Returns a snapshot that has caught up with the leader, or the last loaded one while fetches are
+   * failing, so that clients can keep using existing schemas.
    */
   public Snapshot recent() {
     Optional<Snapshot> known = loaded();
     return known.isPresent() && failure.isPresent() ? known.get() : caughtUp();
   }
 
-  /** The same after a sign that the leader responds again, although the last fetch has failed. */
+  /**
+   * Tries to catch up with the leader even if the last fetch failed, and returns that snapshot.
+   * Falls back to the last loaded snapshot if the leader does not respond.
+   */
   public Snapshot caughtUp() {
     try {
       return ofLeader();
@@ -148,7 +157,10 @@ public final class TopicFollower {
         : await(topic.get(), client.endOffset(topic.get()), node.nanoTime() + CATCH_UP_NANOS);
   }
 
-  /** Waits for a state that {@link Snapshot#reaches} an offset. */
+  /**
+   * Waits for a snapshot that includes all records below {@code endOffset}. Throws a {@link
+   * RestException} if there is none by the deadline.
+   */
   Snapshot await(SchemasTopic topic, long endOffset, long deadlineNanos) {
     Supplier<Optional<Snapshot>> reached =
         () -> loaded.filter(each -> each.reaches(topic, endOffset));
@@ -172,12 +184,15 @@ public final class TopicFollower {
                     TopicClient.unavailable("its newest records are not replicated or read yet")));
   }
 
-  /** Ends the thread's pause. Never waits. */
+  /** Makes the follower's thread fetch at once if it is pausing. Does not block. */
   void wake() {
     signal.wake();
   }
 
-  /** Whether the state may grow by so much. A tenth is left for the other records and deletions. */
+  /**
+   * Returns whether the registry's state may grow by this many bytes. A tenth of the heap share is
+   * reserved for other records and for deletions.
+   */
   boolean hasHeapFor(long bytes) {
     boolean fits =
         bytes <= heap.freeBytes() && heap.usedBytes() + bytes <= heap.maxBytes() / 10 * 9;

@@ -23,12 +23,15 @@ import org.slf4j.LoggerFactory;
 final class TopicReplay {
   private static final Logger LOG = LoggerFactory.getLogger(TopicReplay.class);
 
-  /** More than any registry's record. A small compressed batch could hold a far larger one. */
+  /**
+   * Records with a larger value are skipped. No registry writes such records, but a small
+   * compressed batch could expand to one.
+   */
   private static final int MAX_VALUE_BYTES = 16 << 20;
 
   private static final int MAX_KEY_BYTES = 64 << 10;
 
-  /** So many unsupported records are logged each minute. */
+  /** The maximum number of unsupported records that are logged per minute. */
   private static final int MAX_LOGGED_RECORDS = 20;
 
   private final RegistryNode node;
@@ -36,7 +39,10 @@ final class TopicReplay {
   private final long maxHeapBytes;
   private final RareLog unsupportedLog;
 
-  /** Keeps its progress after a failure. */
+  /**
+   * The state after the records read so far. It is updated after each record, so that progress
+   * survives a failure.
+   */
   private Snapshot state = Snapshot.NO_TOPIC;
 
   private long fetchedNanos;
@@ -93,7 +99,10 @@ final class TopicReplay {
     return state.offset() >= fetched.highWatermark();
   }
 
-  /** Records in other topics still have the old IDs. */
+  /**
+   * Returns an empty registry for use after {@code _schemas} was deleted, and warns if schemas were
+   * lost. It keeps the highest ID, because records in other topics still have the old IDs.
+   */
   private Registry afterDeletion() {
     int schemas = state.registry().index().ids().size();
     if (schemas > 0) {
@@ -111,7 +120,10 @@ final class TopicReplay {
     fetchedNanos = node.nanoTime();
   }
 
-  /** A node that fetches in time reads each tombstone before compaction can remove it. */
+  /**
+   * Returns whether the last fetch is longer ago than delete.retention.ms, so that compaction may
+   * have removed tombstones that this node has not read.
+   */
   private boolean mayHaveMissedTombstones() {
     long silentNanos = node.nanoTime() - fetchedNanos;
     return silentNanos > 2 * TopicFollower.POLL_NANOS
@@ -153,7 +165,8 @@ final class TopicReplay {
     unsupported.forEach(this::log);
     long skippedRecords =
         state.skippedRecords() + unsupported.stream().filter(UnsupportedRecord::isSkipped).count();
-    // Its batch's epoch is noted at the end of the batch. Until then no leader is asked about one.
+    // The batch's epoch is recorded only at the end of the batch. Until then, fetches send no epoch
+    // for the divergence check.
     state =
         new Snapshot(
             state.topicId(), state.leaderEpoch(), record.offset() + 1, -1, after, skippedRecords);

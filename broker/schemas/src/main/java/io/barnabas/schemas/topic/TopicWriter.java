@@ -38,7 +38,10 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * no state is ever taken back, and no ID is given out twice. Thread-safe.
  */
 public final class TopicWriter {
-  /** Less than a forwarded request may take. */
+  /**
+   * The time limit for each of a write's two waits: for the current state, and for replication. It
+   * is below the timeout of a forwarded request.
+   */
   private static final long LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(3_500);
 
   private final RegistryNode node;
@@ -58,7 +61,10 @@ public final class TopicWriter {
     rations = new HeapRations(node.world().heap().of(SchemaDeclarations.STORED_SCHEMAS));
   }
 
-  /** Fails only after a defect. */
+  /**
+   * Queues a change for the writer's thread. A refusal is returned in the result; the future fails
+   * only because of a bug.
+   */
   public CompletableFuture<SchemaWrite.Result> submit(SchemaWrite change) {
     long deadlineNanos = node.nanoTime() + LIMIT_NANOS;
     return executor.submit(() -> {
@@ -129,7 +135,10 @@ public final class TopicWriter {
             .toArray(SimpleRecord[]::new));
   }
 
-  /** Returns the offset after the batch. */
+  /**
+   * Appends the batch to the local leader replica directly after the snapshot's records, and
+   * returns the offset after the batch.
+   */
   private static long append(
       Replica replica, SchemasTopic topic, Snapshot state, MemoryRecords batch) {
     if (replica.view().logEndOffset() != state.offset()) {

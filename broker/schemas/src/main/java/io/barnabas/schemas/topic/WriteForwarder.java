@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Takes a change to the leader of {@code _schemas}, and creates the topic for the first.
- * Thread-safe.
+ * Sends a registry change to the leader of {@code _schemas}, and creates that topic at the first
+ * change. Thread-safe.
  */
 public final class WriteForwarder implements AutoCloseable {
   private static final short VERSION = 2;
@@ -35,7 +35,8 @@ public final class WriteForwarder implements AutoCloseable {
   }
 
   /**
-   * Makes one attempt, and waits for it. Throws a {@link RestException} if it is not carried out.
+   * Sends a change to the leader once and waits for the outcome. Throws a {@link RestException} if
+   * it is refused, fails, or has an unknown outcome.
    */
   public Outcome write(SchemaWrite write) {
     Optional<SchemasTopic> topic = SchemasTopic.in(node.image());

@@ -8,23 +8,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps this registry from writing a {@code _schemas} that another one may be using. Silence proves
- * nothing, so after another registry's record only an operator can allow writes again.
+ * Prevents this registry from writing to a {@code _schemas} topic that another registry may be
+ * using. An idle topic does not prove that the other registry has stopped, so after its last record
+ * only an operator can allow writes again.
  */
 public record WriteGuard(RegistryNode node, TopicClient client) {
-  /** The defaults of Confluent's registry and of Karapace, which elect their leader in a group. */
+  /** The default group in which Confluent's registry and Karapace elect their leader. */
   private static final String GROUP = "schema-registry";
 
   private static final String PROTOCOL_TYPE = "sr";
 
   private static final int PROMOTION_GAP = 10_000;
 
-  /** As sentences; empty if this cluster has written last, or nothing else has. */
+  /**
+   * Returns a message that explains why the registry is read-only, or empty if it may be written.
+   */
   public Optional<String> whyReadOnly(Snapshot state) {
     return whyCopied(state).or(() -> whyForeign(state));
   }
 
-  /** No take-over ends this, because the records that are still to come have IDs too. */
+  /**
+   * Returns a message if the registry is read-only because {@code _schemas} is being restored or
+   * mirrored. A forced takeover cannot override this, because the records still to come have IDs
+   * too.
+   */
   private Optional<String> whyCopied(Snapshot state) {
     return RestoredSchemas.isUnderWay(node.image())
         ? Optional.of("The registry is read-only until the restore from the bucket has ended.")
@@ -62,8 +69,9 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
   }
 
   /**
-   * What a change builds on. Copied records may have IDs that the mirror had yet to copy, and
-   * restored ones may have IDs that no backup has.
+   * Returns the snapshot's registry as the basis for a change, with a gap in the IDs after a
+   * mirror's promotion or a restore. Records in other topics may use IDs that the mirror had not
+   * copied yet, or that no backup has.
    */
   Registry registryOf(Snapshot state) {
     int skippedIds =
@@ -79,7 +87,8 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
   }
 
   /**
-   * Throws a {@link RestException} unless records may follow this state. May ask another broker.
+   * Throws a {@link RestException} if the registry is read-only, the settings of {@code _schemas}
+   * are unsafe, or another registry is running. May send a request to another broker.
    */
   void check(SchemasTopic topic, Snapshot state, boolean takesOver) {
     Optional<String> reason = takesOver ? whyCopied(state) : whyReadOnly(state);

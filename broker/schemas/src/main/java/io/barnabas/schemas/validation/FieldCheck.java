@@ -12,13 +12,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the keys, or the values, of one batch. A schema's name is in a header, or else in the
- * first five bytes. A null needs none. For one thread.
+ * Checks that the keys, or the values, of one batch have a schema of the topic's subject. The
+ * schema ID or GUID comes from a record header, or else from the field's first five bytes, called
+ * its head. A null field needs no schema. Not thread-safe.
  */
 final class FieldCheck {
   private static final int GUID_BYTES = 1 + 2 * Long.BYTES;
 
-  /** A head is the byte 0 and an ID, or names no schema. */
+  /**
+   * The largest head (a field's first five bytes as a number) that consists of the magic byte 0 and
+   * a schema ID. A larger head names no schema.
+   */
   private static final long MAX_HEAD = 0xffff_ffffL;
 
   private static final int MAX_VALID_IDS = 16;
@@ -28,22 +32,25 @@ final class FieldCheck {
   private final String topic;
   private final Predicate<SchemaName> isOfSubject;
 
-  // From a header of the present record, which replaces its head, as it does for deserializers.
+  // The schema named by a header of the current record. As for deserializers, it takes precedence
+  // over the field's first bytes.
   private boolean hasHeader;
   private long headerHead;
   private @Nullable UUID headerGuid;
 
-  /** For a topic with several types of events. Empty until a batch has named a second ID. */
+  /**
+   * The schema IDs already found valid in this batch, which saves lookups for topics with several
+   * event types. Empty until the batch has a second ID.
+   */
   private long[] validHeads = {};
 
-  // The last that was looked up.
+  // The schema ID or GUID that was looked up last, and the result.
   private long judgedHead = RecordCheck.NULL;
   private @Nullable UUID judgedGuid;
   private Optional<String> verdict = Optional.empty();
 
   /**
-   * Has read nothing yet.
-   *
+   * Creates the check for one batch.
    * @param part "key" or "value"
    */
   FieldCheck(String part, SchemaValidation mode, String topic, Predicate<SchemaName> isOfSubject) {
@@ -73,7 +80,10 @@ final class FieldCheck {
         magic == 1 && length >= GUID_BYTES ? guid(bytes.nextLong(), bytes.nextLong()) : null;
   }
 
-  /** Most records have the GUID of the one before, and then allocate nothing. */
+  /**
+   * Returns the UUID with these bits. It reuses the last object if that is equal, so that most
+   * records allocate nothing.
+   */
   private UUID guid(long high, long low) {
     UUID last = judgedGuid;
     return last != null
@@ -91,7 +101,11 @@ final class FieldCheck {
     return number;
   }
 
-  /** Ends a record, and says what is wrong with it, as a sentence. */
+  /**
+   * Finishes the check of the current record, and returns an error message if its schema is missing
+   * or not of the subject.
+   * @param ownHead the first five bytes of the key or value, as a number
+   */
   Optional<String> problem(long ownHead) {
     long head = hasHeader ? headerHead : ownHead > MAX_HEAD ? RecordCheck.SHORT : ownHead;
     UUID guid = hasHeader ? headerGuid : null;

@@ -19,7 +19,10 @@ public final class KnownSchemas {
   private final Clock clock;
   private final TopicFollower follower;
 
-  /** When asking the leader last did not help, for subjects whose misses are only counted. */
+  /**
+   * By subject, when the leader was last asked about an unknown schema without finding it. Used
+   * only for topics that count invalid records instead of refusing them.
+   */
   private final Map<String, Long> askedNanos = new ConcurrentHashMap<>();
 
   public KnownSchemas(Clock clock, TopicFollower follower) {
@@ -27,21 +30,27 @@ public final class KnownSchemas {
     this.follower = follower;
   }
 
-  /** By this node's copy, which may be a second old. Never waits. */
+  /**
+   * Returns whether the subject has the schema according to this node's copy of the registry, which
+   * may be a second old. Does not block.
+   */
   boolean has(String subject, SchemaName schema) {
     Optional<Snapshot> loaded = follower.loaded();
     return loaded.isPresent() && has(loaded.get(), subject, schema);
   }
 
-  /** The certain response. Throws a {@link RestException} if there is none now. */
+  /**
+   * Returns whether the subject has the schema, after catching up with the leader of {@code
+   * _schemas}. Throws a {@link RestException} if the leader is unavailable.
+   */
   boolean confirms(String subject, SchemaName schema) {
     return has(follower.confirmed(), subject, schema);
   }
 
   /**
-   * Asks at most once a second while that does not help, so that counting does not slow a producer.
-   *
-   * @return true also if the registry cannot tell
+   * Returns whether the subject has a schema that was missing from the local copy, or true if the
+   * registry is not loaded. After a miss, the leader is asked at most once a second per subject, so
+   * that counting invalid records does not slow a producer.
    */
   boolean mayHave(String subject, SchemaName schema) {
     Long asked = askedNanos.get(subject);

@@ -23,24 +23,30 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one produced batch, while the log validates it. Only the schema's name is checked: the
- * record is not decoded. For one thread.
+ * Validates the schema IDs of one produced batch, while the log validates the batch. Only the ID or
+ * GUID is checked; the record is not decoded. Not thread-safe.
  */
 public final class SchemaIdCheck implements ProduceChecks.Batch {
   private static final HeaderName KEY_HEADER = HeaderName.of("__key_schema_id");
   private static final HeaderName VALUE_HEADER = HeaderName.of("__value_schema_id");
 
-  /** No head is this. */
+  /** A sentinel that equals no record's first bytes, so that the next record is checked in full. */
   private static final long NONE_PASSED = Long.MIN_VALUE;
 
-  /** A name of at least eight ASCII characters, which are compared eight at a time. */
+  /**
+   * A record header's name of at least eight ASCII characters, prepared for comparison eight bytes
+   * at a time.
+   */
   private record HeaderName(String text, long first, long second) {
     static HeaderName of(String text) {
       ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(text.getBytes(US_ASCII), 2 * Long.BYTES));
       return new HeaderName(text, bytes.getLong(), bytes.getLong());
     }
 
-    /** Reads nothing if the lengths differ. */
+    /**
+     * Returns whether the next {@code length} bytes equal this header name. Consumes no bytes if
+     * the lengths differ.
+     */
     boolean isNext(int length, Bytes bytes) throws IOException {
       boolean hasSecond = length >= 2 * Long.BYTES;
       boolean isEqual =
@@ -61,10 +67,14 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
   private final @Nullable FieldCheck keys;
   private final @Nullable FieldCheck values;
 
-  /** That of the header whose value comes next. */
+  /**
+   * The key or value check that reads the next header value, or null if that header is not a schema
+   * header.
+   */
   private @Nullable FieldCheck ofHeader;
 
-  // Of the last valid record, unless a header has named a schema since.
+  // The first bytes of the last valid record's key and value. They are reset when a header names a
+  // schema.
   private long passedKeyHead = NONE_PASSED;
   private long passedValueHead = NONE_PASSED;
 
@@ -75,10 +85,9 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
   private Optional<String> counted = Optional.empty();
 
   /**
-   * Has read no record yet.
-   *
-   * @param known empty if this node has no registry
-   * @param configs the topic's own
+   * Creates the check for one batch.
+   * @param known the registry's schemas; empty if this node has no registry
+   * @param configs the topic's own settings
    */
   public SchemaIdCheck(
       World world,
@@ -117,7 +126,10 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
     }
   }
 
-  /** A record that begins as the one before it costs two comparisons. */
+  /**
+   * Checks a record's key and value, and returns an error message if the batch must be refused. A
+   * record with the same first bytes as the last valid one costs only two comparisons.
+   */
   @Override
   public Optional<String> endRecord(long keyHead, long valueHead) {
     long key = keys == null ? NULL : keyHead;

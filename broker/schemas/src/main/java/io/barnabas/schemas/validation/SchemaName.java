@@ -6,14 +6,15 @@ import io.barnabas.schemas.state.SchemaIndex.Identified;
 import java.util.List;
 import java.util.UUID;
 
-/** How a record names its schema. */
+/** The schema ID or GUID by which a produced record identifies its schema. */
 sealed interface SchemaName {
   /** The schemas that this can mean, in all contexts. */
   List<Identified> schemasIn(SchemaIndex index);
 
   /**
-   * Whether a topic with this subject takes the schema. Other contexts count only while the default
-   * one has neither the subject nor an alias, or a producer could evade its compatibility level.
+   * Returns whether this schema is valid for a topic with the given subject. Subjects of other
+   * contexts count only while the default context has neither the subject nor an alias; otherwise a
+   * producer could evade its compatibility level.
    */
   default boolean isOf(String subject, Registry registry) {
     List<Identified> schemas = schemasIn(registry.index());

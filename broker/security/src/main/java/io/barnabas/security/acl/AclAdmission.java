@@ -30,15 +30,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits clients' requests by the ACLs in the newest cluster metadata, so that a change of the ACLs
- * counts for the next request. A node without an authorizer admits everything, and logs what it
- * would refuse with one, as soon as the cluster has ACLs. Thread-safe.
+ * Authorizes requests by the ACLs in the current metadata image, so that an ACL change applies to
+ * the next request. A node without an authorizer allows everything, but once the cluster has ACLs
+ * it logs what it would refuse. Thread-safe.
  */
 public final class AclAdmission implements Admission {
   /** Operators configure this logger by its name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.server.AclAdmission");
 
-  /** This client and the console may look after the ACLs also where they are not enforced. */
+  /**
+   * The client ID of {@code barnabas acls}. That command and the console may manage ACLs even if no
+   * authorizer enforces them.
+   */
   private static final String OWN_TOOL = "barnabas-acls";
 
   private static final Set<ApiKeys> OF_ACLS =
@@ -50,17 +53,26 @@ public final class AclAdmission implements Admission {
   private final RefusalLog refusals;
   private final AuditTrail audit;
 
-  /** Producers and consumers ask the same for each partition of each request. */
+  /**
+   * A cache of ACL decisions, because producers and consumers need the same check for each
+   * partition of each request.
+   */
   private final Memo<SecurityImage, Check, Verdict> verdicts;
 
-  /** A node that has no metadata yet admits super users only. */
+  /**
+   * Supplies the current metadata image. It is empty until the node has metadata, so that only
+   * super users are allowed.
+   */
   private volatile Supplier<ClusterImage> image = () -> ClusterImage.empty("");
 
   /** Everything but the ACLs that a verdict depends on. */
   private record Check(
       KafkaPrincipal principal, String host, AclOperation operation, ResourceType type, String name)
       implements Comparable<Check> {
-    /** Clients choose the names. A map stays quick with equal hash codes if it can sort them. */
+    /**
+     * Orders checks by resource name. Clients choose the names, and a hash map stays fast under
+     * deliberate collisions only if its keys are comparable.
+     */
     @Override
     public int compareTo(Check other) {
       return name.compareTo(other.name);
@@ -82,7 +94,7 @@ public final class AclAdmission implements Admission {
     this.audit = audit;
   }
 
-  /** Takes the ACLs from the newest image from now on. */
+  /** Starts reading the ACLs from the supplied current metadata image. */
   public void follow(Supplier<ClusterImage> newest) {
     image = newest;
   }
@@ -107,7 +119,10 @@ public final class AclAdmission implements Admission {
     return clientId.equals(OWN_TOOL) || clientId.startsWith(Client.CONSOLE_ID_PREFIX);
   }
 
-  /** Programs that manage the ACLs of a cluster go on working without an authorizer. */
+  /**
+   * Returns whether the cluster has any ACLs. If so, the ACL APIs stay available to all clients
+   * even without an authorizer.
+   */
   private boolean hasAcls() {
     return !image.get().security().acls().isEmpty();
   }

@@ -11,7 +11,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class ClusterOperations {
   private ClusterOperations() {}
 
-  /** The operation that must be allowed on the cluster; empty if there is none for all requests. */
+  /**
+   * Returns the operation on the cluster that every request of this API needs, or empty if the API
+   * has no such requirement.
+   */
   static Optional<AclOperation> neededFor(ApiKeys api) {
     return switch (api) {
       case CREATE_ACLS,

@@ -14,11 +14,16 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Describes the denials of the ACLs for the table of clients. */
+/**
+ * Converts an ACL denial into an entry for the node's table of clients and their refused requests.
+ */
 final class DenialDescriber {
   private DenialDescriber() {}
 
-  /** Only the requests between nodes are denied against a verdict that allows them. */
+  /**
+   * Describes a denied operation. If the verdict allows it, the request was denied because only
+   * nodes may send it.
+   */
   static RefusedRequest of(
       ApiKeys api, AclOperation operation, ResourceType type, String name, Verdict verdict) {
     Optional<DenyingAcl> acl =

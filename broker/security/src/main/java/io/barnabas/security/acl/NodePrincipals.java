@@ -34,9 +34,9 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
   private static final Logger LOG = LoggerFactory.getLogger(NodePrincipals.class);
 
   /**
-   * Without TLS, and with SASL, the settings already ensure that the nodes are super users, except
-   * on brokers with allow.everyone.if.no.acl.found.
-   *
+   * Determines from the settings which principals count as nodes, and warns if this node's own
+   * principal is not a super user. Without TLS, and with SASL, the settings checks already ensure
+   * that it is one, except on brokers with allow.everyone.if.no.acl.found.
    * @throws StartupException if the keys of the inter-broker listener cannot be read
    */
   static NodePrincipals of(NodeSettings settings) throws StartupException {

@@ -14,18 +14,21 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Log lines about operations that ACLs refuse, or would refuse with an authorizer. Each refusal
- * gets one line in a period. A repeated one costs little, because clients of a cluster that only
- * keeps its ACLs may cause one with each request. Thread-safe.
+ * Produces rate-limited log lines about operations that ACLs deny, or would deny with an
+ * authorizer. Each distinct denial gets one line per period. Repeats are cheap, because a cluster
+ * that stores ACLs without enforcing them may see one with every request. Thread-safe.
  */
 final class RefusalLog {
-  /** Further lines within the period share one. */
+  /** The maximum number of distinct log lines per period. Further denials share one line. */
   private static final int MAX_LINES = 100;
 
-  /** With the longest names, these take less than 2 MiB. */
+  /** The maximum number of remembered denials. With the longest names they take less than 2 MiB. */
   private static final int MAX_KNOWN = 2_000;
 
-  /** Only names of topics have a limit in the protocol, which is lower. */
+  /**
+   * Resource names are truncated to this length. Only topic names have a limit in the protocol,
+   * which is lower.
+   */
   private static final int MAX_NAME_LENGTH = 250;
 
   private static final int MAX_LINE_LENGTH = 1_000;
@@ -35,12 +38,15 @@ final class RefusalLog {
   private final long periodNanos;
   private final RareLog lines;
 
-  /** The times of the last refusals that were looked at. */
+  /** When each recent denial was last considered for logging, in nanoseconds. */
   private final Map<Refusal, Long> known = new ConcurrentHashMap<>();
 
   private record Refusal(Subject subject, AclOperation operation, ResourceType type, String name)
       implements Comparable<Refusal> {
-    /** Clients choose the names. A map stays quick with equal hash codes if it can sort them. */
+    /**
+     * Orders denials by resource name. Clients choose the names, and a hash map stays fast under
+     * deliberate collisions only if its keys are comparable.
+     */
     @Override
     public int compareTo(Refusal other) {
       return name.compareTo(other.name);
@@ -48,9 +54,7 @@ final class RefusalLog {
   }
 
   /**
-   * Has seen no refusals yet.
-   *
-   * @param enforces whether the operations are refused
+   * Creates a log that reports each denial once a minute, or once an hour if ACLs are not enforced.
    */
   RefusalLog(Clock clock, boolean enforces) {
     this.clock = clock;
@@ -95,7 +99,10 @@ final class RefusalLog {
     return false;
   }
 
-  /** Why an operation is refused. Only the requests between nodes are refused against a verdict. */
+  /**
+   * Returns the reason for a denial in words. If the verdict allows the operation, it was denied
+   * because only nodes may send the request.
+   */
   static String reason(Verdict verdict) {
     if (verdict.isAllowed()) {
       return "requests between nodes need a super user";
@@ -105,7 +112,10 @@ final class RefusalLog {
         : "no ACL allows it";
   }
 
-  /** A node without this operation cannot take part in the cluster. */
+  /**
+   * Returns the advice to append to a denial's log line. It is empty except for CLUSTER_ACTION,
+   * without which a node cannot join the cluster.
+   */
   private static String advice(Subject subject, AclOperation operation) {
     return operation == AclOperation.CLUSTER_ACTION
         ? " If it is a node of this cluster, add %s to super.users.".formatted(subject.principal())

@@ -17,12 +17,11 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Decides a client's permissions as Apache Kafka's StandardAuthorizer does. Super users may do
- * everything. One rule that denies goes before all rules that allow. Nothing is allowed without a
- * rule. A pure function of the ACLs.
- *
+ * everything. A matching DENY ACL overrides all ALLOW ACLs, and nothing is allowed without an ACL.
+ * The result is a pure function of the ACLs.
  * @param superUsers principals such as User:admin
- * @param allowsWithoutRules whether resources that no rule names are open to all. Unlike in Kafka,
- *     users and delegation tokens never are
+ * @param allowsWithoutRules whether resources without any ACL are open to all. Unlike in Kafka,
+ * users and delegation tokens never are.
  */
 public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
   private static final String EVERYBODY = "User:*";
@@ -44,17 +43,15 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
   }
 
   /**
-   * A client.
-   *
-   * @param principal such as User:alice
-   * @param host its address as text
+   * The client whose access is being authorized.
+   * @param principal its authenticated name, such as User:alice
+   * @param host its IP address as text
    */
   public record Subject(String principal, String host) {}
 
   /**
-   * A decision.
-   *
-   * @param rule the rule that decided; empty if there was none
+   * The result of an authorization check.
+   * @param rule the ACL that decided; empty if none matched
    */
   public record Verdict(boolean isAllowed, Reason reason, Optional<AclBinding> rule) {
     private Verdict(boolean isAllowed, Reason reason) {
@@ -68,7 +65,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
 
   public enum Reason {
     SUPER_USER,
-    /** A rule fits. */
+    /** An ACL matches the client and the operation, and allows or denies it. */
     RULE,
     /** There are rules for the resource, and none of them fits the client and the operation. */
     NO_RULE_FITS,
@@ -108,7 +105,11 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
             : new Verdict(isOpen(type), Reason.NO_RULES));
   }
 
-  /** An operation on a user or on a delegation token lets a client authenticate as another user. */
+  /**
+   * Returns whether resources of this type are open to all when they have no ACL. Users and
+   * delegation tokens never are, because operations on them let a client authenticate as another
+   * user.
+   */
   private boolean isOpen(ResourceType type) {
     return allowsWithoutRules && type != ResourceType.USER && type != ResourceType.DELEGATION_TOKEN;
   }
@@ -134,7 +135,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
    */
   public boolean allowsSome(
       SecurityImage security, Subject subject, AclOperation operation, ResourceType type) {
-    // As Kafka does: any name serves to ask for super users and open resources.
+    // As in Kafka, a check of an arbitrary name covers super users and resources without ACLs.
     if (decide(security, subject, operation, type, "hardcode").isAllowed()) {
       return true;
     }

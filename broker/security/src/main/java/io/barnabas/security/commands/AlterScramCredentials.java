@@ -112,9 +112,8 @@ public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> 
   }
 
   /**
-   * A credential that is to be there.
-   *
-   * @param iterations how often the password was hashed
+   * A SCRAM credential to create or replace.
+   * @param iterations the number of hash iterations of the salted password
    */
   public record Upsertion(ScramUser user, int iterations, Secret salt, Secret saltedPassword) {
 

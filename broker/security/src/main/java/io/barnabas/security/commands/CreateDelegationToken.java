@@ -34,15 +34,15 @@ public record CreateDelegationToken(
   public static final int MAX_TOKENS = 10_000;
 
   /**
-   * One user alone cannot take the capacity of all others. With the limits of a token, this also
-   * keeps a response with all tokens of a requester below 1 MB. Only the requester is charged, so
-   * that no user can use the capacity of another by naming it as a renewer.
+   * The maximum number of tokens per requester, so that one user cannot use up the cluster's limit.
+   * It also keeps a response with all of a requester's tokens below 1 MB. Only the requester is
+   * charged, so that a user cannot exhaust another's limit by naming it as a renewer.
    */
   static final int MAX_TOKENS_OF_REQUESTER = 1_000;
 
   static final int MAX_RENEWERS = 10;
 
-  /** The limit for all names of a token together. */
+  /** The maximum total UTF-8 size of the names of a token's owner, requester and renewers. */
   static final int MAX_NAME_BYTES = 512;
 
   public CreateDelegationToken {

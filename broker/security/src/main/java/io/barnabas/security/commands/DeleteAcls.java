@@ -19,10 +19,16 @@ import org.apache.kafka.common.protocol.Errors;
 /** Removes the ACLs that match any of the filters. */
 public record DeleteAcls(List<AclBindingFilter> filters)
     implements Command<List<DeleteAcls.FilterResult>> {
-  /** The response repeats an ACL for each filter that matches it. The image bounds the rest. */
+  /**
+   * The maximum size of the duplicates in a response, which repeats an ACL for each filter that
+   * matches it. The rest is bounded by the number of ACLs.
+   */
   private static final int MAX_REPEATED_BYTES = 4 << 20;
 
-  /** An ACL's objects in the result and in the response, without its texts. */
+  /**
+   * The estimated heap overhead of one matching ACL in the result and the response, without its
+   * strings.
+   */
   private static final int MATCH_BYTES = 100;
 
   public DeleteAcls {
@@ -58,7 +64,10 @@ public record DeleteAcls(List<AclBindingFilter> filters)
     return new Decision<>(records, results);
   }
 
-  /** A character takes up to three bytes in the response. */
+  /**
+   * Estimates the bytes that one matching ACL adds to the response, at up to three bytes per
+   * character.
+   */
   private static long bytesOf(AclBinding acl) {
     return MATCH_BYTES
         + 3L

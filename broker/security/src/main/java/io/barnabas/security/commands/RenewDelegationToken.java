@@ -5,9 +5,9 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 
 /**
- * Lets a delegation token count for a period from now on. The response is the token's new end.
- *
- * @param user asks for the change
+ * The controller command that extends a delegation token's validity to a period from now. Its
+ * response is the new expiry time.
+ * @param user the user that requests the renewal
  * @param periodMs 1 or more
  */
 public record RenewDelegationToken(String id, String user, long periodMs) implements Command<Long> {

@@ -21,7 +21,7 @@ public final class TokenExpiry implements AutoCloseable {
   private final Duration interval;
   private final Alarm alarm;
 
-  /** Begins after one interval. */
+  /** Schedules the first removal of expired tokens for one interval from now. */
   public TokenExpiry(World world, Controller controller, Duration interval) {
     this.world = world;
     alarm = new Alarm(world.clock());
@@ -38,7 +38,10 @@ public final class TokenExpiry implements AutoCloseable {
     var _ = controller.submit(new RemoveExpiredTokens()).whenComplete(this::decided);
   }
 
-  /** Runs on the control thread, so it must not wait. */
+  /**
+   * Records the result of a removal and schedules the next. Runs on the controller's thread, so it
+   * must not block.
+   */
   private void decided(Integer removed, @Nullable Throwable failure) {
     TaskStatus status = world.tasks().of(SecurityDeclarations.TOKEN_EXPIRY);
     if (failure == null) {
@@ -56,7 +59,7 @@ public final class TokenExpiry implements AutoCloseable {
     schedule();
   }
 
-  /** Stops. A change that was submitted before still happens. */
+  /** Cancels further removals. A removal that was already submitted still completes. */
   @Override
   public void close() {
     alarm.close();

@@ -10,23 +10,25 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The request by which a node turns its authenticated connection to a controller listener into one
- * for another purpose. The response is a letter for yes or no, and a text.
- *
- * @param isReverse whether the controller is to use the connection as if it had opened it itself.
- *     If not, the sender goes on with the quorum's gRPC
+ * The request by which a node converts its authenticated connection to a controller listener into a
+ * quorum connection or a reverse connection. The response is the byte Y or N, followed by the
+ * admitted user's name or the reason for the refusal.
+ * @param isReverse true if the controller is to use the connection as if it had opened it; false if
+ * the sender continues with the quorum's gRPC
  */
 public record ConnectionHandOver(boolean isReverse, int nodeId, UUID directoryId) {
   private static final short VERSION = 0;
 
-  /** What follows the API key. */
+  /** The size of the request after its API key. */
   private static final int BYTES = Short.BYTES + 1 + Integer.BYTES + 2 * Long.BYTES;
 
   private static final byte YES = 'Y';
   private static final byte NO = 'N';
   private static final int MAX_TEXT_BYTES = Short.MAX_VALUE;
 
-  /** Empty if this release does not know the request. */
+  /**
+   * Parses a hand-over request, or returns empty if its version or size is unknown to this release.
+   */
   static Optional<ConnectionHandOver> read(ByteBuffer request) {
     if (request.remaining() != BYTES || request.getShort() != VERSION) {
       return Optional.empty();

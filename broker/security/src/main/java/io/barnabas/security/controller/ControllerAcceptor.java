@@ -100,7 +100,11 @@ final class ControllerAcceptor implements SniffingListener.Sorter {
     }
   }
 
-  /** Kafka asks for no certificate unless the file says so. Such a file names ANONYMOUS. */
+  /**
+   * Returns the principal of a TLS connection to the controller listener. It is ANONYMOUS if SASL
+   * follows, or if ssl.client.auth is off and ANONYMOUS is a super user, because Kafka would not
+   * ask for a certificate with such settings.
+   */
   private KafkaPrincipal principal(TlsConnection connection) throws TlsException {
     boolean isAnonymous =
         security.user().isPresent()

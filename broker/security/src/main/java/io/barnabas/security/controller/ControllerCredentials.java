@@ -11,9 +11,9 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.security.scram.ScramCredential;
 
 /**
- * The SCRAM users of the controller listener. The cluster metadata needs the quorum, so the node's
- * own user comes from its settings. Others count once the node has the metadata. Delegation tokens
- * do not count. Thread-safe.
+ * The SCRAM users of the controller listener. The node's own user comes from its settings, because
+ * the cluster metadata is unavailable until the quorum is connected. Other users are accepted once
+ * the node has the metadata; delegation tokens never are. Thread-safe.
  */
 final class ControllerCredentials implements ScramCredentials {
   private final SaslUser self;

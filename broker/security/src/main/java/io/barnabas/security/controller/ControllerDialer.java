@@ -30,9 +30,8 @@ final class ControllerDialer {
   private final RareLog refusals;
 
   /**
-   * A connection that the peer has taken over.
-   *
-   * @param principal as which the peer has admitted this node
+   * A connection whose hand-over the controller has accepted.
+   * @param principal the principal as which the controller has authenticated this node
    */
   record Admitted(Connection connection, KafkaPrincipal principal) {}
 
@@ -49,7 +48,10 @@ final class ControllerDialer {
     return network.connect(controller, timeoutNanos);
   }
 
-  /** A connection for another purpose. */
+  /**
+   * Connects and authenticates to a controller listener, and then requests that the connection be
+   * used for the quorum's gRPC or as a reverse connection.
+   */
   Admitted connect(InetSocketAddress controller, ConnectionHandOver purpose) throws IOException {
     Connection open = network.connect(controller, TIMEOUT_NANOS);
     Clock.Timer timer = clock.schedule(TIMEOUT_NANOS, open::close);

@@ -141,7 +141,10 @@ public final class ControllerPort implements AutoCloseable {
     return new ControllerCredentials(security.user().orElseThrow(), stored, world.randomness());
   }
 
-  /** The controller is trusted, because this node has connected to it. */
+  /**
+   * Serves gRPC or Kafka requests on a reverse connection that a controller has begun to use. The
+   * controller is trusted, because this node opened the connection.
+   */
   private void serve(ControllerDialer.Admitted used) {
     fromControllers.sort(
         used.connection(),
@@ -164,7 +167,10 @@ public final class ControllerPort implements AutoCloseable {
     return certificates.filter(_ -> security.certificates().hasGrpcTls()).map(QuorumTls::forRatis);
   }
 
-  /** A broker offers reverse connections from now on, to the controllers that need them. */
+  /**
+   * Records this node's directory ID and, on a broker, starts offering reverse connections to the
+   * controllers that cannot connect to it.
+   */
   public void follow(Quorum quorum, RatisOptions options) {
     directoryId = options.directoryId();
     if (cluster.isBroker()) {
@@ -172,7 +178,7 @@ public final class ControllerPort implements AutoCloseable {
     }
   }
 
-  /** Takes the controllers' registrations from the newest image from now on. */
+  /** Starts reading the controllers' registrations from the supplied current metadata image. */
   public void follow(Supplier<ClusterImage> newest) {
     image = newest;
   }
@@ -222,12 +228,14 @@ public final class ControllerPort implements AutoCloseable {
     certificates.ifPresent(each -> each.renew(world.tasks()));
   }
 
-  /** Publishes when the listener's certificates expire. The quorum's are in the same files. */
+  /** Reports when the controller listener's certificates expire. The quorum uses the same files. */
   public void checkCertificates() {
     tls.ifPresent(TlsNetwork::checkExpiry);
   }
 
-  /** Must follow the quorum's end. */
+  /**
+   * Closes all reverse connections and quorum streams. Must be called after the quorum has stopped.
+   */
   @Override
   public void close() {
     offers.close();
@@ -240,7 +248,10 @@ public final class ControllerPort implements AutoCloseable {
     Listener at(InetSocketAddress local) throws IOException;
   }
 
-  /** Chooses the way to a node by its address. */
+  /**
+   * A network that connects through a reverse connection, to a controller listener, or to an
+   * inter-broker listener, depending on the address.
+   */
   private final class Routes implements Network {
     private final Bind bind;
     private final Network others;
@@ -272,7 +283,11 @@ public final class ControllerPort implements AutoCloseable {
     }
   }
 
-  /** Leaves to gRPC what it can do itself, which is all that earlier releases take. */
+  /**
+   * Opens the quorum connections that gRPC cannot open itself: reverse connections, and those with
+   * SASL or one-way TLS. Plain text and mutual TLS are left to gRPC, because earlier releases
+   * accept only those.
+   */
   private final class QuorumDialer implements RatisStreams.Dialer {
     @Override
     public boolean handlesAddress(InetSocketAddress member) {

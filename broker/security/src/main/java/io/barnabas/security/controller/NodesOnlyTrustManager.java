@@ -34,10 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets only the cluster's own nodes connect to the quorum's listener, of all programs whose
- * certificates it trusts: the quorum knows no users, so each program there could change everything.
- * A node shows the same name as this one, the host of a controller, or the name of a super user.
- * Thread-safe.
+ * Accepts a trusted client certificate at the controller listener only if it belongs to a node. The
+ * quorum checks no ACLs, so any other program there could change everything. A node's certificate
+ * has the same name as this node's, is for a controller's host, or names a super user. Thread-safe.
  */
 final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
   private static final Logger LOG = LoggerFactory.getLogger(NodesOnlyTrustManager.class);
@@ -54,9 +53,8 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
   private final RareLog refusals;
 
   /**
-   * Narrows down what another trust manager lets in.
-   *
-   * @param keys of this node
+   * Wraps a trust manager so that it accepts only the certificates of nodes as clients.
+   * @param keys this node's key store
    */
   NodesOnlyTrustManager(
       X509ExtendedTrustManager trusted, KeyStore keys, NodeSettings settings, Clock clock)
@@ -107,7 +105,11 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
     throw new CertificateException("The certificate of %s is not that of a node".formatted(user));
   }
 
-  /** Does not advise super.users: other certificates may have the same subject. */
+  /**
+   * Logs and returns the error for a certificate without a common name. The message does not
+   * suggest adding its subject to super.users, because other certificates may have the same
+   * subject.
+   */
   private CertificateException refusalWithoutName(X509Certificate certificate)
       throws CertificateException {
     String hosts = String.join(", ", hosts(certificate));
@@ -123,8 +125,9 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
   }
 
   /**
-   * A subject without a common name is no identity: an authority may give it to all of its
-   * certificates. The alternative names must be the same then, too.
+   * Returns whether a certificate has the same identity as one of this node's. A subject without a
+   * common name is not enough, since an authority may give it to all its certificates; then the
+   * alternative names must be equal too.
    */
   private boolean hasOwnName(X509Certificate shown) throws CertificateException {
     X500Principal subject = shown.getSubjectX500Principal();
@@ -140,7 +143,10 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
     return false;
   }
 
-  /** Of all kinds, each after its kind's number. */
+  /**
+   * Returns all subject alternative names of a certificate, each as text that begins with the
+   * number of its type.
+   */
   private static Set<String> alternativeNames(X509Certificate certificate)
       throws CertificateException {
     return Optional.ofNullable(certificate.getSubjectAlternativeNames()).stream()
@@ -161,7 +167,7 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
     try {
       return "User:" + names.getName(subject.getName());
     } catch (IOException e) {
-      // No rule is for this name.
+      // No principal mapping rule matches this name.
       return "User:" + subject.getName();
     }
   }
@@ -175,7 +181,10 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
             .anyMatch(name -> controllers.stream().anyMatch(host -> covers(name, host)));
   }
 
-  /** A certificate without alternative names has its host there. Clients with TLS take it, too. */
+  /**
+   * Returns the common names (CN) of a subject. A certificate without alternative names has its
+   * host there, which TLS clients accept too.
+   */
   private static List<String> commonNames(X500Principal subject) {
     try {
       return new LdapName(subject.getName())
@@ -184,7 +193,7 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
               .map(part -> String.valueOf(part.getValue()))
               .toList();
     } catch (InvalidNameException e) {
-      // It is no name of a host either.
+      // A subject that cannot be parsed names no host.
       return List.of();
     }
   }

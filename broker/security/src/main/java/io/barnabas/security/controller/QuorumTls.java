@@ -23,7 +23,10 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** The keys and certificates for the quorum's connections. They follow their files. */
+/**
+ * The keys and trusted certificates for the quorum's connections, which are reloaded when their
+ * files change.
+ */
 final class QuorumTls {
   /** The extended key usages clientAuth and anyExtendedKeyUsage. */
   private static final List<String> USES_OF_CLIENTS = List.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
@@ -60,7 +63,10 @@ final class QuorumTls {
     }
   }
 
-  /** The form that Ratis takes. Each handshake gets the newest keys and certificates. */
+  /**
+   * Returns the TLS configuration for Ratis. Each handshake uses the most recently loaded keys and
+   * certificates.
+   */
   RatisTls forRatis() {
     RatisTls.Managers managers =
         new RatisTls.Managers(

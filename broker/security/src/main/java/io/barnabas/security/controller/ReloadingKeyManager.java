@@ -9,9 +9,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Passes each call on to the newest keys, because Ratis takes its key manager only once. A
- * handshake at the instant of a renewal may get a key and a certificate that do not match. It
- * fails, and the quorum connects again. Thread-safe.
+ * A key manager that delegates to the most recently loaded keys, because Ratis accepts its key
+ * manager only once. A handshake during a reload may get a key and a certificate that do not match;
+ * it fails, and the quorum reconnects. Thread-safe.
  */
 final class ReloadingKeyManager extends X509ExtendedKeyManager {
   private final Supplier<X509ExtendedKeyManager> newest;

@@ -29,11 +29,17 @@ public final class ReverseConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReverseConnections.class);
   private static final int MAX_IDLE = 1_024;
 
-  /** A running broker opens its next connection within this time. */
+  /**
+   * The time within which a running broker is expected to replace a used or expired reverse
+   * connection.
+   */
   private static final long REPLACEMENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private record Idle(String host, Connection connection) {
-    /** A host without a directory id stands for the node with any directory. */
+    /**
+     * Returns whether this connection goes to the wanted host. A host name without a directory ID
+     * matches the node with any directory ID.
+     */
     boolean leadsTo(String wanted) {
       return host.equals(wanted) || host.endsWith("." + wanted);
     }
@@ -42,10 +48,13 @@ public final class ReverseConnections implements AutoCloseable {
   private final Clock clock;
   private final Monitor monitor;
 
-  /** The oldest first. Under the monitor. */
+  /** The unused reverse connections, oldest first. Guarded by the monitor. */
   private final List<Idle> idle = new ArrayList<>();
 
-  /** Those that were used or have expired just now. Under the monitor. */
+  /**
+   * The connections that were just used or have just expired, whose replacements are worth waiting
+   * for. Guarded by the monitor.
+   */
   private final List<Idle> beingReplaced = new ArrayList<>();
 
   ReverseConnections(World world) {
@@ -60,7 +69,7 @@ public final class ReverseConnections implements AutoCloseable {
         directoryId + "." + node.getHostString(), node.getPort());
   }
 
-  /** Keeps a connection of a node that is admitted. */
+  /** Stores an authenticated broker's reverse connection until it is used or expires. */
   void add(ConnectionHandOver from, Connection connection) {
     Idle added = new Idle(address(from.nodeId(), from.directoryId()).getHostString(), connection);
     monitor.lock();
@@ -82,7 +91,10 @@ public final class ReverseConnections implements AutoCloseable {
     }
   }
 
-  /** Whether the connection was still idle. */
+  /**
+   * Removes a connection from the idle list and marks it as awaiting replacement. Returns false if
+   * it was no longer idle.
+   */
   private boolean remove(Idle one) {
     monitor.lock();
     try {
@@ -101,7 +113,10 @@ public final class ReverseConnections implements AutoCloseable {
     monitor.update(() -> beingReplaced.remove(former));
   }
 
-  /** A connection to a broker. Fails at once if the broker has not been here lately. */
+  /**
+   * Takes and activates one of the broker's idle reverse connections. Fails at once if the broker
+   * has none and has had none recently.
+   */
   Connection connect(InetSocketAddress broker, long timeoutNanos) throws IOException {
     long deadlineNanos = clock.nanoTime() + timeoutNanos;
     while (true) {

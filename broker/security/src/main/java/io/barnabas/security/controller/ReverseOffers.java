@@ -27,7 +27,10 @@ final class ReverseOffers implements AutoCloseable {
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The controller closes an idle connection sooner, unless its machine has vanished. */
+  /**
+   * How long the broker keeps an unused reverse connection. The controller closes it sooner, unless
+   * the controller's machine has failed.
+   */
   private static final long IDLE_NANOS =
       ReverseConnections.IDLE_NANOS + TimeUnit.SECONDS.toNanos(2);
 
@@ -41,9 +44,8 @@ final class ReverseOffers implements AutoCloseable {
   }
 
   /**
-   * Offers nothing yet.
-   *
-   * @param used gets each connection that a controller begins to use; must not wait
+   * Creates the component without opening connections.
+   * @param used receives each connection that a controller begins to use; must not block
    */
   ReverseOffers(World world, Dial dial, Consumer<ControllerDialer.Admitted> used) {
     this.world = world;
@@ -52,7 +54,10 @@ final class ReverseOffers implements AutoCloseable {
     signal = new Signal(world);
   }
 
-  /** Offers connections to these controllers from now on, which may change. */
+  /**
+   * Starts a thread that keeps one idle connection open to each supplied controller. The set is
+   * polled, and may change.
+   */
   void start(Supplier<Set<InetSocketAddress>> controllers) {
     world.threads().startVirtual("reverse-offers", () -> follow(controllers));
   }
@@ -81,7 +86,10 @@ final class ReverseOffers implements AutoCloseable {
     signal.close();
   }
 
-  /** The connections to one controller, one after the other. */
+  /**
+   * Keeps one idle reverse connection open to one controller, and replaces it whenever it is used
+   * or closed.
+   */
   private final class Line {
     private final InetSocketAddress controller;
     private final Signal end = new Signal(world);
@@ -103,7 +111,10 @@ final class ReverseOffers implements AutoCloseable {
       }
     }
 
-    /** Whether the controller has begun to use the connection. */
+    /**
+     * Waits for the controller to use an idle connection, and then passes it on to be served.
+     * Returns false if the connection closed or expired first.
+     */
     private boolean offer(ControllerDialer.Admitted admitted) {
       Connection connection = admitted.connection();
       idle = connection;

@@ -15,7 +15,9 @@ final class SniffedConnection extends ForwardingConnection {
   private static final int TLS_HEADER_BYTES = 5;
   private static final int MAX_RECORD_BYTES = 16 * 1024;
 
-  /** A ClientHello's type, length, version and random number. */
+  /**
+   * The size of the fixed start of a TLS ClientHello: its type, length, version and random number.
+   */
   private static final int HELLO_START_BYTES = 38;
 
   private static final short ALPN = 16;
@@ -24,9 +26,9 @@ final class SniffedConnection extends ForwardingConnection {
   enum Protocol {
     HTTP2,
     HTTP2_IN_TLS,
-    /** With Kafka's protocol inside, or one that the client does not name. */
+    /** TLS that does not offer HTTP/2, and so is assumed to carry Kafka's protocol. */
     TLS,
-    /** Also everything unknown. */
+    /** Kafka's protocol in plain text, or anything unrecognized. */
     KAFKA
   }
 
@@ -39,7 +41,7 @@ final class SniffedConnection extends ForwardingConnection {
     this.first = first;
   }
 
-  /** Waits for the first bytes. */
+  /** Blocks until a connection's first bytes arrive, and detects its protocol from them. */
   static SniffedConnection of(Connection stream) throws IOException {
     ByteBuffer head = Connection.fill(stream, ByteBuffer.allocate(TLS_HEADER_BYTES));
     if (head.getShort(0) != TLS_HANDSHAKE) {
@@ -72,7 +74,7 @@ final class SniffedConnection extends ForwardingConnection {
       }
       return false;
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-      // Not as gRPC writes it. The TLS handshake judges it.
+      // The ClientHello is malformed, so it is not from gRPC. The TLS handshake will decide.
       return false;
     }
   }

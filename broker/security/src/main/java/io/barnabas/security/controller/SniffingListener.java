@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at each new connection on a thread of its own, and accepts only those that are for Kafka
- * requests. Thread-safe.
+ * A listener that detects the protocol of each new connection on a separate thread. Only
+ * connections for Kafka requests are returned by {@code accept}; a sorter passes on or closes the
+ * others. Thread-safe.
  */
 final class SniffingListener implements Listener {
   private static final Logger LOG = LoggerFactory.getLogger(SniffingListener.class);
@@ -27,8 +28,9 @@ final class SniffingListener implements Listener {
   private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * So many connections wait at most, before and after the look, each with up to 16 KiB. The oldest
-   * gives way, so that silent clients cannot keep nodes out.
+   * The maximum number of connections that await protocol detection, and also of those that await
+   * {@code accept}; each holds up to 16 KiB. The oldest is closed first, so that silent clients
+   * cannot lock nodes out.
    */
   private static final int MAX_WAITING = 256;
 
@@ -36,7 +38,7 @@ final class SniffingListener implements Listener {
   private final Optional<Listener> port;
   private final Monitor monitor;
 
-  // Under the monitor.
+  // The following fields are guarded by the monitor.
   private final SequencedSet<Connection> unsorted = new LinkedHashSet<>();
   private final Deque<Connection> sorted = new ArrayDeque<>();
   private Optional<IOException> failure = Optional.empty();
@@ -48,7 +50,7 @@ final class SniffingListener implements Listener {
     Optional<Connection> sort(SniffedConnection connection) throws IOException;
   }
 
-  /** Gets its connections only from {@link #sort}. */
+  /** Creates a listener without a port, which gets its connections only from {@link #sort}. */
   SniffingListener(World world) {
     this(world, Optional.empty());
   }
@@ -59,7 +61,10 @@ final class SniffingListener implements Listener {
     monitor = world.threads().newMonitor();
   }
 
-  /** Gets its connections from a port, which it closes at its end. */
+  /**
+   * Creates a listener that accepts connections from a bound port. Closing the listener closes the
+   * port.
+   */
   static SniffingListener at(World world, Listener port, Sorter sorter) {
     SniffingListener listener = new SniffingListener(world, Optional.of(port));
     world.threads().startVirtual("controller-accept", () -> listener.acceptAll(port, sorter));
@@ -79,7 +84,10 @@ final class SniffingListener implements Listener {
     }
   }
 
-  /** Takes a connection. Never waits. */
+  /**
+   * Starts a thread that detects the connection's protocol and passes it to the sorter. Does not
+   * block.
+   */
   void sort(Connection connection, Sorter sorter) {
     monitor.update(() -> {
       unsorted.add(connection);

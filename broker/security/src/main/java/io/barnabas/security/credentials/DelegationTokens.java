@@ -21,7 +21,10 @@ public final class DelegationTokens {
 
   private static final String ALGORITHM = "HmacSHA512";
 
-  /** More entries than this are mostly those of tokens that are gone. */
+  /**
+   * The size at which the HMAC cache is cleared, since most entries then belong to tokens that no
+   * longer exist.
+   */
   private static final int MAX_KNOWN = 2 * CreateDelegationToken.MAX_TOKENS;
 
   private final DelegationTokenSettings settings;
@@ -60,7 +63,10 @@ public final class DelegationTokens {
         .findFirst();
   }
 
-  /** The words for the token with this HMAC in the audit, which must not have the HMAC itself. */
+  /**
+   * Returns the audit log's name for the token with this HMAC. It contains the token's ID, never
+   * the HMAC.
+   */
   public String name(ClusterImage image, byte[] hmac) {
     return "delegation token " + find(image, hmac).orElse("(unknown)");
   }

@@ -14,7 +14,10 @@ import java.util.Optional;
 public final class IssuerKeys implements AutoCloseable {
   private final Map<TokenSettings.Keys, TokenKeys> all = new LinkedHashMap<>();
 
-  /** Those that the settings name. Listeners with the same ones share them. */
+  /**
+   * Creates one key source for each distinct JWKS configuration in the settings. Listeners with the
+   * same configuration share it.
+   */
   public IssuerKeys(World world, NodeSettings settings) {
     SecuritySettings.of(settings)
         .mechanisms()
@@ -23,13 +26,13 @@ public final class IssuerKeys implements AutoCloseable {
         .forEach(tokens -> all.computeIfAbsent(tokens.keys(), keys -> new TokenKeys(world, keys)));
   }
 
-  /** Begins to read them. */
+  /** Starts loading the keys of all issuers. */
   public IssuerKeys start() {
     all.values().forEach(TokenKeys::start);
     return this;
   }
 
-  /** Those at one address. */
+  /** Returns the key source for one JWKS configuration, which must be that of a listener. */
   public TokenKeys at(TokenSettings.Keys settings) {
     TokenKeys keys = all.get(settings);
     if (keys == null) {

@@ -25,7 +25,7 @@ public final class StoredCredentials implements ScramCredentials {
     delegations = Optional.of(tokens);
   }
 
-  /** Takes the credentials from the newest image from now on. */
+  /** Starts reading SCRAM credentials from the supplied current metadata image. */
   public void follow(Supplier<ClusterImage> newest) {
     image = Optional.of(newest);
   }

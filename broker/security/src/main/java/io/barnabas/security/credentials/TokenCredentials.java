@@ -17,7 +17,10 @@ import org.apache.kafka.common.security.scram.ScramCredential;
 
 /** The delegation tokens in the cluster metadata, as SCRAM needs them. Thread-safe. */
 public final class TokenCredentials {
-  /** Each token has two mechanisms. More entries than this are mostly of tokens that are gone. */
+  /**
+   * The size at which the credential cache is cleared. Each token has two mechanisms, so most
+   * entries then belong to tokens that no longer exist.
+   */
   private static final int MAX_KNOWN = 4 * CreateDelegationToken.MAX_TOKENS;
 
   private final World world;
@@ -25,8 +28,8 @@ public final class TokenCredentials {
   private final Supplier<ClusterImage> image;
 
   /**
-   * A credential takes milliseconds to compute, and a client asks for it before it has proved
-   * anything. So each one is computed once.
+   * A cache of the tokens' SCRAM credentials. Computing one takes milliseconds, and unauthenticated
+   * clients can trigger that.
    */
   private final Map<ScramUser, ScramCredential> known = new ConcurrentHashMap<>();
 

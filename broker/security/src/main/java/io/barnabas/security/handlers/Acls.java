@@ -9,7 +9,7 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/** Filters for access rules, as requests have them. */
+/** Builds ACL filters from the numeric codes in requests. */
 final class Acls {
   private Acls() {}
 

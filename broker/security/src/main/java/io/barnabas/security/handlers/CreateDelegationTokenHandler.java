@@ -63,8 +63,9 @@ final class CreateDelegationTokenHandler
   }
 
   /**
-   * Kafka also takes owners of other types. But their tokens authenticate as the user of the same
-   * name, on which the client may have no ACL.
+   * Returns whether the owner and all renewers have the principal type User. Kafka also accepts
+   * owners of other types, but their tokens authenticate as the user of the same name, on which the
+   * client may have no ACL.
    */
   private static boolean namesOnlyUsers(
       CreateDelegationTokenRequestData request, KafkaPrincipal owner) {

@@ -23,7 +23,10 @@ import org.apache.kafka.common.protocol.Errors;
 abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
   private static final long NO_TIME = -1;
 
-  /** No token has this id. The controller refuses it after it has confirmed that it still leads. */
+  /**
+   * The token ID that is submitted when no token has the HMAC. The controller then refuses the
+   * command, but only after confirming that it is still active.
+   */
   private static final String NO_ID = "";
 
   private final Optional<DelegationTokens> tokens;
@@ -48,7 +51,10 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
     }
   }
 
-  /** The error for all requests of a client; NONE if it may ask. */
+  /**
+   * Returns the error for any token request of this client: it has authenticated with a token, or
+   * tokens are disabled. Returns NONE otherwise.
+   */
   final Errors check(Client client) {
     if (client.principal().tokenAuthenticated()) {
       // Otherwise the holder of a token could get new ones for ever.
@@ -57,7 +63,10 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
     return tokens.isPresent() ? Errors.NONE : Errors.DELEGATION_TOKEN_AUTH_DISABLED;
   }
 
-  /** For requests that have passed {@link #check}. */
+  /**
+   * Returns the node's token settings and HMACs. May be called only for requests that have passed
+   * {@link #check}.
+   */
   final DelegationTokens tokens() {
     return tokens.orElseThrow();
   }
@@ -91,12 +100,15 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
   abstract ApiMessage refusal(Q request, Call call, Errors error);
 
   /**
-   * Gives the audit's changes for a response. Called before the request is carried out, because its
-   * token may be gone afterwards.
+   * Returns a function that turns the response into entries for the audit log. It is called before
+   * the request is executed, because the token may be gone afterwards.
    */
   abstract Function<ApiMessage, List<Change>> changes(Q request, Client client);
 
-  /** The time in a response with an error. Kafka's brokers give -1, and its controllers 0. */
+  /**
+   * Returns the value for the timestamp fields of an error response: -1 for errors that Kafka's
+   * brokers raise, and 0 for those of its controllers.
+   */
   static long time(Errors error) {
     return switch (error) {
       case DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,

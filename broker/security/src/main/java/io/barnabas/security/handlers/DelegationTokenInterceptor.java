@@ -18,9 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Takes the requests for delegation tokens on the node that has the client's connection. Refuses
- * clients that have not proved their identity, and gives the audit these refusals and the changes
- * of the others.
+ * Handles delegation token requests first, on the node to which the client is connected. It refuses
+ * clients that have not authenticated, and writes refusals and changes to the audit log.
  */
 final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> {
   private final Supplier<ClusterImage> images;
@@ -30,9 +29,8 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
   private final AuditLog audit;
 
   /**
-   * Stands before a handler.
-   *
-   * @param next the same handler, or one that takes its requests to the active controller
+   * Creates the interceptor for one token API.
+   * @param next the handler itself, or one that forwards its requests to the active controller
    */
   DelegationTokenInterceptor(
       Supplier<ClusterImage> images,
@@ -52,7 +50,8 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
   public void handle(Q request, Call call) {
     Errors error = check(request, call.client());
     if (error != Errors.NONE) {
-      // A cluster without tokens refuses each client, and 'users delete' asks all the same.
+      // These errors are not audited: a cluster without tokens returns them to every client,
+      // including 'barnabas users delete'.
       if (error != Errors.DELEGATION_TOKEN_AUTH_DISABLED && error != Errors.UNSUPPORTED_VERSION) {
         audit.refusedTokenRequest(call.client(), api(), error);
       }

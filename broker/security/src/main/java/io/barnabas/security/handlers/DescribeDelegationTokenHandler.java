@@ -61,7 +61,10 @@ final class DescribeDelegationTokenHandler
     call.respond(new DescribeDelegationTokenResponse(call.version(), 0, Errors.NONE, shown).data());
   }
 
-  /** As in Kafka, the request's owners also stand for requesters and renewers. */
+  /**
+   * Returns a filter for the tokens that the request asks for. As in Kafka, a requested owner also
+   * matches a token's requester and renewers.
+   */
   private static Predicate<DelegationTokenImage> wanted(
       DescribeDelegationTokenRequestData request) {
     if (request.owners() == null) {

@@ -19,8 +19,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Lets a delegation token count longer.
- *
+ * Handles RenewDelegationToken, which extends a token's expiry time.
  * <p>Versions 1 and 2: 2 has compact encoding.
  */
 final class RenewDelegationTokenHandler

@@ -8,9 +8,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A SASL token, at a listener without SASL. Clients look for this API in ApiVersions before they
- * send a {@link SaslHandshakeHandler handshake}.
- *
+ * Responds to SaslAuthenticate with ILLEGAL_SASL_STATE on a listener without SASL. The API must be
+ * served, because clients check for it in ApiVersions before they send a {@link
+ * SaslHandshakeHandler handshake}.
  * <p>Versions 0 to 2: 1 has a session's lifetime, 2 compact encoding.
  */
 public final class SaslAuthenticateHandler extends Handler<SaslAuthenticateRequestData> {

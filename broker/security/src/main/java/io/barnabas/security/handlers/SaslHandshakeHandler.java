@@ -8,9 +8,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The first authentication request, at a listener without SASL. The client hears that no mechanism
- * is enabled; without a response it would only time out.
- *
+ * Responds to SaslHandshake with ILLEGAL_SASL_STATE on a listener without SASL. Without a response
+ * the client would only time out.
  * <p>Versions 0 and 1, which differ only in the requests that would follow.
  */
 public final class SaslHandshakeHandler extends Handler<SaslHandshakeRequestData> {

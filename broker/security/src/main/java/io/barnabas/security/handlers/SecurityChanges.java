@@ -52,7 +52,7 @@ final class SecurityChanges implements Auditor {
     };
   }
 
-  /** One result stands for all changes of one user's passwords. */
+  /** Returns one audit entry for each user whose SCRAM credentials the request sets or deletes. */
   private static Stream<Change> passwords(
       AlterUserScramCredentialsRequestData request,
       AlterUserScramCredentialsResponseData response) {

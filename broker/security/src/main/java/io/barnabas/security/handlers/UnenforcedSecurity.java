@@ -24,7 +24,10 @@ final class UnenforcedSecurity {
     this.settings = settings;
   }
 
-  /** Logs the kinds that are new in an image. */
+  /**
+   * Logs a warning if the image has unenforced ACLs, quotas or credentials of a kind that has not
+   * been logged yet.
+   */
   void accept(ClusterImage image) {
     Set<String> found = in(image.security(), settings);
     found.removeAll(known);

@@ -60,7 +60,10 @@ public final class ListenerBinder {
     }
   }
 
-  /** A standalone node needs no controller listener, so it starts even if that address is taken. */
+  /**
+   * Returns the binding of a standalone node's controller listener. Returns none and logs a warning
+   * if the address cannot be bound, because a standalone node can run without that listener.
+   */
   private static List<ListenerBinding> ofStandaloneNode(
       World world, ListenerNetworks networks, ScramCredentials credentials) {
     if (networks.standalone().isEmpty()) {

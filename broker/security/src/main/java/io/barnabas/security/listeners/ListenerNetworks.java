@@ -29,7 +29,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The network of each listener: the world's own, or TLS over that; and what SASL needs. */
+/**
+ * Holds the network of each listener, plain or with TLS, the network for connections to other
+ * nodes, and the keys of OIDC issuers.
+ */
 public final class ListenerNetworks {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerNetworks.class);
 
@@ -112,7 +115,10 @@ public final class ListenerNetworks {
     return port;
   }
 
-  /** The keys of the tokens that clients authenticate with; not started yet. */
+  /**
+   * Returns the public keys of the OIDC issuers whose tokens clients may use. The caller must start
+   * loading them.
+   */
   public IssuerKeys issuers() {
     return issuers;
   }
@@ -124,7 +130,10 @@ public final class ListenerNetworks {
         .toList();
   }
 
-  /** The world whose network connects to other nodes, and authenticates there. */
+  /**
+   * Returns a {@code World} whose network connects to other nodes with the TLS and SASL that they
+   * require.
+   */
   public World amongNodes() {
     return new Connecting(world, amongNodes);
   }

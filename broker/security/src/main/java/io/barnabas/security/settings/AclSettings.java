@@ -77,7 +77,10 @@ final class AclSettings {
         .collect(Collectors.toSet());
   }
 
-  /** A node that is no super user could not even join its cluster, which has no ACLs at first. */
+  /**
+   * Checks that this node's own principal is in super.users when ACLs are enforced. Otherwise it
+   * could not even join its cluster, which has no ACLs at first.
+   */
   private static void checkNodes(SettingsReader reader) throws SettingsException {
     ListenerSettings listeners = reader.require(ListenerSettings.class);
     ClusterSettings cluster = reader.require(ClusterSettings.class);
@@ -92,7 +95,7 @@ final class AclSettings {
     if (hasOthers && !(cluster.isBroker() && values.get(ALLOW_WITHOUT_ACLS))) {
       checkSuperUser(values, listeners, cluster.interBrokerListener(), self);
     }
-    // Without SASL, only Kafka requests need a super user there.
+    // Without SASL on the controller listener, only Kafka requests to it need a super user.
     if (!hasOthers || atControllers.isPresent()) {
       checkSuperUser(values, listeners, listeners.quorumName(), atControllers);
     }

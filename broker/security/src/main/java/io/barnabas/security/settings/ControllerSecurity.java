@@ -15,16 +15,15 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
 /**
- * How the controller listener is protected, also for a broker that only connects to it.
- *
- * @param listener its name
- * @param protocol its security protocol
+ * The TLS and SASL settings of the controller listener, also for a broker that only connects to it.
+ * @param listener the listener's name
+ * @param protocol the listener's security protocol
  * @param tls empty if the protocol has no TLS
- * @param certificates what the listener does with those of its peers
+ * @param certificates how the listener uses its peers' certificates
  * @param sasl the mechanisms and users of this node's listener, if it has one with SASL
- * @param user as which this node authenticates, if the protocol has SASL
- * @param tlsMode how far the quorum has come with its change to TLS
- * @param admitsOnlyNodes whether the listener takes only certificates of nodes
+ * @param user the user as which this node authenticates, if the protocol has SASL
+ * @param tlsMode the current step of a rolling change from plain text to TLS
+ * @param admitsOnlyNodes whether the listener accepts only certificates of nodes
  */
 public record ControllerSecurity(
     String listener,
@@ -60,11 +59,14 @@ public record ControllerSecurity(
 
   static final Declarations ALL = DECLARE.build(ControllerSecurity::check);
 
-  /** The steps from plain text to TLS. Nodes at two steps in a row can talk to each other. */
+  /**
+   * The steps of a rolling change of the controller listener from plain text to TLS. Nodes at
+   * adjacent steps can communicate.
+   */
   public enum TlsMode {
-    /** The node takes both, and connects in plain text. */
+    /** The node accepts both plain text and TLS, and connects in plain text. */
     ALLOWED,
-    /** The node takes both, and connects with TLS. */
+    /** The node accepts both plain text and TLS, and connects with TLS. */
     PREFERRED,
     /** The node takes only TLS. */
     REQUIRED
@@ -133,7 +135,7 @@ public record ControllerSecurity(
         admitsOnlyNodes(values));
   }
 
-  /** For a node without a quorum. */
+  /** Returns plain-text settings for the controller listener, which a standalone node uses. */
   private static ControllerSecurity plain(Values values, ListenerSettings listeners)
       throws SettingsException {
     return new ControllerSecurity(
@@ -148,7 +150,8 @@ public record ControllerSecurity(
   }
 
   /**
-   * A node with further listeners demands certificates whenever it can check them: the files of
+   * Determines how the controller listener uses peers' certificates. A node that has other
+   * listeners requires certificates whenever it has a trust store, because configurations of
    * earlier releases rely on that without ssl.client.auth.
    */
   private static Certificates certificates(

@@ -22,7 +22,10 @@ public record DelegationTokenSettings(
     Password key, long maxLifetimeMs, long maxPeriodMs, Duration checkInterval) {
   private static final long HOUR_MS = 3_600_000;
 
-  /** Timers count in nanoseconds, which the greatest value of the setting would overflow. */
+  /**
+   * The cap on the expiry check interval. Timers count in nanoseconds, which the setting's largest
+   * value would overflow.
+   */
   private static final Duration LONGEST_INTERVAL = Duration.ofDays(3_650);
 
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
@@ -48,7 +51,7 @@ public record DelegationTokenSettings(
 
   static final Declarations ALL = DECLARE.build();
 
-  /** Empty if the node has no secret key. */
+  /** Reads the delegation token settings, or returns empty if no secret key is set. */
   static Optional<DelegationTokenSettings> read(Values values) {
     Duration interval =
         Duration.ofMillis(Math.min(values.get(CHECK_MS), LONGEST_INTERVAL.toMillis()));
@@ -60,12 +63,18 @@ public record DelegationTokenSettings(
                 key, values.get(LIFETIME_MS), values.get(PERIOD_MS), interval));
   }
 
-  /** The longest life of a token for which a client asks; 0 or less asks for the most. */
+  /**
+   * Returns a client's requested token lifetime, capped at the configured maximum. A request of 0
+   * or less gets the maximum.
+   */
   public long lifetimeMs(long askedMs) {
     return askedMs > 0 ? Math.min(askedMs, maxLifetimeMs) : maxLifetimeMs;
   }
 
-  /** The period of a renewal for which a client asks; 0 or less asks for the most. */
+  /**
+   * Returns a client's requested renewal period, capped at the configured maximum. A request of 0
+   * or less gets the maximum.
+   */
   public long periodMs(long askedMs) {
     return askedMs > 0 ? Math.min(askedMs, maxPeriodMs) : maxPeriodMs;
   }

@@ -118,8 +118,10 @@ record ListenerSasl(
   }
 
   /**
-   * Without inter.broker.listener.name, nodes use the first listener, and Apache Kafka the one
-   * named PLAINTEXT. So that one is taken if the file has no credentials for the first.
+   * Returns the cluster settings with the inter-broker listener chosen. Without
+   * inter.broker.listener.name, Barnabas uses the first listener and Apache Kafka the one named
+   * PLAINTEXT. So PLAINTEXT is chosen if the first listener needs SASL credentials that the
+   * settings lack.
    */
   private static ClusterSettings chooseInterBrokerListener(
       SettingsReader reader, ListenerSettings listeners) throws SettingsException {

@@ -197,7 +197,10 @@ record ListenerTls(Map<String, TlsSettings> byListener) {
     return configs;
   }
 
-  /** Old files list versions that the JDK has switched off, for Apache Kafka too. */
+  /**
+   * Returns the enabled TLS versions, limited to 1.2 and 1.3. Older versions in the setting are
+   * ignored, because the JDK disables them, for Apache Kafka too.
+   */
   private static List<String> versions(Values values) throws SettingsException {
     List<String> given = values.get(VERSIONS);
     List<String> versions =

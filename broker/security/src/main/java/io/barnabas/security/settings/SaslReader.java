@@ -69,8 +69,9 @@ final class SaslReader {
   }
 
   /**
-   * The mechanisms for clients. Files for Kafka often enable PLAIN without users: it is left out,
-   * unless it is the only mechanism or nodes authenticate with it here.
+   * Reads the SASL mechanisms of a client listener. Kafka configurations often enable PLAIN without
+   * users; it is then omitted, unless it is the only mechanism or nodes authenticate with it on
+   * this listener.
    */
   SaslSettings forClients(boolean isInterBroker) throws SettingsException {
     List<String> enabled = enabled();
@@ -147,14 +148,20 @@ final class SaslReader {
     return user(mechanism);
   }
 
-  /** Kafka starts with security protocols among the mechanisms, where they enable nothing. */
+  /**
+   * Returns the mechanisms in sasl.enabled.mechanisms, without names of security protocols. Kafka
+   * tolerates those in the list, where they have no effect.
+   */
   private List<String> enabled() {
     List<String> named = values.get(MECHANISMS);
     List<String> mechanisms = named.stream().filter(name -> !isProtocol(name)).toList();
     return mechanisms.isEmpty() ? named : mechanisms;
   }
 
-  /** A security protocol names no mechanism, so nodes then use the one for the controllers. */
+  /**
+   * Returns the SASL mechanism for inter-broker connections. If the setting holds a security
+   * protocol's name instead, the controller listener's mechanism is used.
+   */
   private String nodesMechanism() {
     String mechanism = values.get(NODES_MECHANISM);
     String ofControllers = values.get(CONTROLLER_MECHANISM);

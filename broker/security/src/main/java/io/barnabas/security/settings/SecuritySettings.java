@@ -20,7 +20,10 @@ import org.apache.kafka.common.config.types.Password;
 
 /** What a node's settings say about its security. */
 public final class SecuritySettings {
-  /** For the node's catalog. Each check needs what those before it have read. */
+  /**
+   * All security settings, for the node's catalog of settings. The order matters, because each
+   * group's check uses what the earlier ones have read.
+   */
   public static final Declarations ALL =
       Declarations.of(
           ControllerSecurity.ALL,
@@ -109,7 +112,7 @@ public final class SecuritySettings {
     return node.part(ListenerSasl.class).firstUsers();
   }
 
-  /** Empty if the node has no secret key for delegation tokens. */
+  /** Returns the delegation token settings, or empty if the node has no secret key for tokens. */
   public Optional<DelegationTokenSettings> delegationTokens() {
     return DelegationTokenSettings.read(node.values());
   }
@@ -118,7 +121,7 @@ public final class SecuritySettings {
     return AclSettings.areEnforced(node.values());
   }
 
-  /** Decides by the ACLs. */
+  /** Returns an authorizer with this node's super.users and allow.everyone.if.no.acl.found. */
   public Authorizer authorizer() {
     return AclSettings.authorizer(node.values());
   }
@@ -133,16 +136,19 @@ public final class SecuritySettings {
         : Set.of(node.cluster().interBrokerListener());
   }
 
-  /** The controller listener of a node with a quorum; without one, it counts as PLAINTEXT. */
+  /**
+   * Returns the TLS and SASL settings of the controller listener. For a standalone node they are
+   * those of PLAINTEXT.
+   */
   public ControllerSecurity controller() {
     return node.part(ControllerSecurity.class);
   }
 
   /**
-   * Empty if the node has a quorum, or no controller listener.
-   *
+   * Returns a standalone node's controller listener, or empty if the node has a quorum or no such
+   * listener.
    * @throws SettingsException if the listener's keys or credentials are incomplete. The node starts
-   *     anyway, because it does not need this listener
+   * anyway, because it does not need this listener.
    */
   public Optional<StandaloneControllerListener> standaloneControllerListener()
       throws SettingsException {

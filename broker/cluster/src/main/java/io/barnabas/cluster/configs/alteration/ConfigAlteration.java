@@ -34,13 +34,16 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides one {@link IncrementalAlterConfigs} or {@link AlterConfigs}. For one use. */
+/**
+ * Validates one {@link IncrementalAlterConfigs} or {@link AlterConfigs} command, and computes its
+ * metadata records and results. An instance is used once.
+ */
 final class ConfigAlteration {
   private final ClusterImage image;
   private final List<Change> wanted;
   private final boolean validateOnly;
 
-  /** Whether resources lose all settings that are not set. */
+  /** True for AlterConfigs, which deletes every setting that the request does not set. */
   private final boolean anew;
 
   private final ConfigTargets targets;

@@ -3,27 +3,38 @@ package io.barnabas.cluster.configs.alteration;
 import java.util.Map;
 import java.util.Set;
 
-/** The settings that one resource can have. */
+/**
+ * The rules for the settings of one resource, such as a topic or a broker: their types, their
+ * canonical form and their validation.
+ */
 interface ConfigTarget {
-  /** Whether elements can be added to a setting; false for an unknown setting. */
+  /**
+   * Returns whether the setting is a list that supports APPEND and SUBTRACT. Returns false for an
+   * unknown setting.
+   */
   default boolean isList(String name) {
     return false;
   }
 
-  /** The value in effect of a setting that is a list. */
+  /**
+   * Returns the effective value of a list setting, given the settings that the resource has of its
+   * own.
+   */
   default String valueOf(String name, Map<String, String> own) {
     throw new IllegalStateException(name + " is not a list");
   }
 
-  /** A value in the form in which it is stored; unchanged if it is invalid. */
+  /**
+   * Returns the value in the canonical form in which it is stored. An invalid value is returned
+   * unchanged.
+   */
   String plain(String name, String value);
 
   /**
-   * Checks the resource's new settings.
-   *
-   * @param own all its settings
+   * Validates the settings that the resource would have after a change.
+   * @param own all of the resource's own settings after the change
    * @param changed the names of the added, changed and removed settings
-   * @throws org.apache.kafka.common.errors.ApiException unless it can have these
+   * @throws org.apache.kafka.common.errors.ApiException if the settings are invalid
    */
   void validate(Map<String, String> own, Set<String> changed);
 }

@@ -23,9 +23,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Finds the settings that a resource can have, in one image.
- *
- * @param topicDefaults values of topics' settings where a topic has none
+ * Looks up the validation rules for a resource's settings, as of one metadata image.
+ * @param topicDefaults the values that apply where a topic has none of its own
  * @param brokerSettings the settings that can be changed while brokers run
  */
 record ConfigTargets(
@@ -37,16 +36,16 @@ record ConfigTargets(
   private static final String MIN_INSYNC_REPLICAS = Elections.MIN_INSYNC_REPLICAS;
 
   /**
-   * These settings must be alike on all brokers: any controller, or any broker that coordinates a
-   * group, may have to apply them.
+   * The settings that can be changed only for all brokers at once, because any controller, or any
+   * broker that coordinates a group, may have to apply them.
    */
   private static final List<String> ALIKE =
       List.of(Elections.UNCLEAN, "group.consumer.assignment.interval.ms");
 
   /**
-   * The resource of this name.
-   *
-   * @throws org.apache.kafka.common.errors.ApiException if there is none, or none can be changed
+   * Returns the validation rules for the resource's settings.
+   * @throws org.apache.kafka.common.errors.ApiException if the resource does not exist, or its type
+   * has no changeable settings
    */
   ConfigTarget find(ConfigResource resource) {
     String name = resource.name();
@@ -80,7 +79,10 @@ record ConfigTargets(
     return new OfTopic(name, topicDefaults);
   }
 
-  /** A broker by its id, or all brokers. */
+  /**
+   * Returns the validation rules for the broker with this ID, or for the cluster-wide defaults if
+   * the name is empty.
+   */
   private ConfigTarget broker(String name) {
     if (!name.isEmpty()) {
       try {
@@ -119,9 +121,8 @@ record ConfigTargets(
   }
 
   /**
-   * A broker, or all.
-   *
-   * @param isOne whether it is one
+   * The rules for dynamic broker settings.
+   * @param isOne true for the settings of a single broker, false for the cluster-wide defaults
    */
   private record OfBroker(BrokerSettings settings, boolean isOne) implements ConfigTarget {
     private ConfigDef definitions() {
@@ -144,7 +145,10 @@ record ConfigTargets(
       return own.getOrDefault(name, "");
     }
 
-    /** A setting that an older release allowed can stay, and can be deleted. */
+    /**
+     * Validates a change of dynamic broker settings. Only changed settings must be changeable, so a
+     * setting that an older release allowed can stay or be deleted.
+     */
     @Override
     public void validate(Map<String, String> own, Set<String> changed) {
       Set<String> others = new TreeSet<>(changed);
@@ -153,7 +157,7 @@ record ConfigTargets(
       if (!others.isEmpty()) {
         throw new InvalidRequestException(settings.refusal(others));
       }
-      // Whether replicas stay eligible is decided for all brokers alike.
+      // The ELR depends on min.insync.replicas, so all brokers must have the same value.
       if (isOne && changed.contains(MIN_INSYNC_REPLICAS) && own.containsKey(MIN_INSYNC_REPLICAS)) {
         throw new InvalidConfigurationException(
             "Broker-level min.insync.replicas cannot be altered while ELR is enabled.");
@@ -178,7 +182,10 @@ record ConfigTargets(
       }
     }
 
-    /** As in Kafka, a broker's list must not repeat an element. A topic's list may. */
+    /**
+     * Refuses a broker's list setting that contains an element twice, as Kafka does. A topic's list
+     * may contain duplicates.
+     */
     private void checkElements(String name, String list) {
       List<String> elements = Arrays.stream(list.split(",", -1)).map(String::trim).toList();
       if (isList(name) && elements.stream().distinct().count() < elements.size()) {
@@ -188,7 +195,10 @@ record ConfigTargets(
     }
   }
 
-  /** As in Kafka, the lists of groups and of clients' metrics take no added elements. */
+  /**
+   * The rules for a group's settings. As in Kafka, the lists of groups and of client metrics
+   * subscriptions do not support APPEND or SUBTRACT.
+   */
   private record OfGroup(GroupBounds bounds) implements ConfigTarget {
 
     @Override

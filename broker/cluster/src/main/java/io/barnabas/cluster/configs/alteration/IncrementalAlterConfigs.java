@@ -48,9 +48,8 @@ public record IncrementalAlterConfigs(
 
   /**
    * The change of one setting.
-   *
-   * @param type as in the protocol, {@link OpType#id()}; any other is refused
-   * @param value empty stands for the protocol's null
+   * @param type the protocol's operation code ({@link OpType#id()}). An unknown code is refused.
+   * @param value empty if the request has null
    */
   public record Op(String name, byte type, Optional<String> value) {
     public Op(String name, OpType type, Optional<String> value) {
