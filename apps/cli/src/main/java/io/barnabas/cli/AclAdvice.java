@@ -11,11 +11,14 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Says which operations a command needs, after the ACLs have refused it. Kafka's errors name only
- * the kind of the resource.
+ * Tells the user which ACL operations a command needs, after an authorization error. Kafka's errors
+ * name only the resource type.
  */
 final class AclAdvice {
-  /** The kinds of resources. A kind's name is also the label of the arguments that name one. */
+  /**
+   * The ACL resource types. A constant's name is also the {@code paramLabel} of the command
+   * arguments that name such a resource.
+   */
   private enum Kind {
     TOPIC("topic"),
     GROUP("group"),
@@ -33,12 +36,17 @@ final class AclAdvice {
     }
   }
 
-  /** Operations on one kind of resources, in the words of {@code acls test}. */
+  /**
+   * The ACL operations that a command needs on one resource type, spelled as for {@code acls test}.
+   */
   private record Need(Kind kind, List<String> operations) {}
 
   private AclAdvice() {}
 
-  /** Lines to follow the failure's sentence; empty if the ACLs did not cause it. */
+  /**
+   * Returns the advice to append to the error message, or an empty string if the failure is not an
+   * authorization error or no advice is known for the command.
+   */
   static String advice(CommandSpec command, Throwable failure) {
     Optional<Throwable> refusal =
         Stream.iterate(failure, cause -> cause != null, Throwable::getCause)

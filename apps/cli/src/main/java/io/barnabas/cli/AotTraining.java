@@ -34,7 +34,10 @@ record AotTraining(World world, Path caches, String suffix, List<String> java) {
   /** After this many failed attempts, a cache is attempted only once a day. */
   private static final int IMMEDIATE_ATTEMPTS = 3;
 
-  /** With these, the optimizing compiler profiles the request path during the short load. */
+  /**
+   * Lower JIT thresholds, so that the request path is compiled and profiled even during the short
+   * training load.
+   */
   private static final List<String> JIT_THRESHOLDS =
       List.of(
           "-XX:Tier4InvocationThreshold=1000",
@@ -61,7 +64,8 @@ record AotTraining(World world, Path caches, String suffix, List<String> java) {
       if ((waits ? lock.lock() : lock.tryLock()) == null) {
         return;
       }
-      // A rehearsal outlives a program that was killed, and ends at its own time limit.
+      // A training JVM keeps running if the program that started it was killed. Wait until it ends,
+      // at the latest at its own time limit.
       while (ProcessHandle.allProcesses().anyMatch(this::isRehearsal)) {
         world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
       }

@@ -42,12 +42,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * All commands, as the command line library knows them. Building it takes longer than starting a
- * node: see {@link Main}.
+ * The root picocli command, which registers all subcommands and turns exceptions into messages and
+ * exit codes. Building the parser takes longer than starting a node, so {@link Main} bypasses it
+ * for a plain {@code start}.
  */
 @Command(
     name = "barnabas",
-    description = "A message log for Apache Kafka's clients.",
+    description = "A replicated message log for Apache Kafka clients.",
     versionProvider = Commands.Version.class)
 public final class Commands implements Callable<Integer> {
   private static final int FAILURE = 1;
@@ -56,7 +57,7 @@ public final class Commands implements Callable<Integer> {
   /** The commands by name, in the order of the help. Only the requested command is created. */
   private static final SequencedMap<String, Supplier<?>> ALL = all();
 
-  @SuppressWarnings("unused") // The parser acts on it.
+  @SuppressWarnings("unused") // Picocli reads this field.
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
@@ -64,7 +65,7 @@ public final class Commands implements Callable<Integer> {
       description = "Show this help.")
   private boolean help;
 
-  @SuppressWarnings("unused") // The parser acts on it.
+  @SuppressWarnings("unused") // Picocli reads this field.
   @Option(
       names = {"-V", "--version"},
       versionHelp = true,
@@ -111,7 +112,10 @@ public final class Commands implements Callable<Integer> {
     return parser(arguments).execute(arguments);
   }
 
-  /** A parser that knows the command which these arguments name. */
+  /**
+   * Builds a parser with only the subcommand that the first argument names, or with all subcommands
+   * if it names none.
+   */
   public static CommandLine parser(String... arguments) {
     CommandLine root = new CommandLine(new Commands());
     Supplier<?> wanted = arguments.length == 0 ? null : ALL.get(arguments[0]);
@@ -125,14 +129,17 @@ public final class Commands implements Callable<Integer> {
         .setExecutionExceptionHandler(Commands::explain);
   }
 
-  /** The script by which bash completes all commands. */
+  /** Returns the bash completion script for all commands. */
   static String completion() {
     CommandLine root = new CommandLine(new Commands());
     ALL.forEach((name, command) -> root.addSubcommand(name, command.get()));
     return AutoComplete.bash("barnabas", root);
   }
 
-  /** {@code topic list}, as in rpk, is {@code topics list}. */
+  /**
+   * Returns the arguments with a singular command name made plural, so that rpk's {@code topic
+   * list} works as {@code topics list}.
+   */
   private static String[] inPlural(String... given) {
     String[] arguments = given.clone();
     if (given.length > 0 && ALL.containsKey(given[0] + "s")) {
@@ -141,7 +148,10 @@ public final class Commands implements Callable<Integer> {
     return arguments;
   }
 
-  /** {@code help topics list} is {@code topics list --help}. */
+  /**
+   * Rewrites a leading {@code help} argument as an option: {@code help topics list} becomes {@code
+   * topics list --help}.
+   */
   private static String[] withHelpAsOption(String... given) {
     if (given.length == 0 || !given[0].equals("help")) {
       return given;
@@ -176,8 +186,8 @@ public final class Commands implements Callable<Integer> {
   }
 
   /**
-   * Rewords the library's messages: they repeat "option", say KEY for NAME, and number the
-   * arguments.
+   * Rewords picocli's usage errors, which repeat the word "option", say KEY for NAME, and mention
+   * argument indexes.
    */
   private static String reworded(String message) {
     return message
@@ -201,7 +211,10 @@ public final class Commands implements Callable<Integer> {
     return isWrongUsage ? WRONG_USAGE : FAILURE;
   }
 
-  /** The release, from the jar, and its commit, from the launcher. */
+  /**
+   * Provides the {@code --version} text: the release from the jar's manifest, and the commit from a
+   * system property that the launcher sets.
+   */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

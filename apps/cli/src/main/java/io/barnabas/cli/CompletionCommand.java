@@ -3,11 +3,10 @@ package io.barnabas.cli;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** {@code barnabas completion}. */
 @Command(
     name = "completion",
     description = {
-      "Print a script by which bash completes commands and options.",
+      "Print a bash completion script for all commands and options.",
       "Use it with: source <(./barnabas completion)"
     })
 final class CompletionCommand implements Callable<Integer> {

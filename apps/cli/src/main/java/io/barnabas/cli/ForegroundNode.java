@@ -38,15 +38,14 @@ final class ForegroundNode {
   private ForegroundNode() {}
 
   /**
-   * Starts a node, says when it is ready, and waits for its end.
-   *
+   * Starts a node, prints the "ready" line once it serves clients, and blocks until the node stops.
    * @return the exit code; the process may also end before this method returns
    * @throws AdminException if the node cannot start
    */
   static int run(StartArguments arguments) {
     StartSettings given = StartSettings.of(arguments.file(), arguments.settings());
     World world = RealWorld.create();
-    // The format is needed first, because reading the settings may warn of them or refuse them.
+    // Choose the log format first, because parsing the settings may already log warnings or errors.
     if (ConsoleSettings.logsJson(given.asGiven())) {
       Logging.useJson(world.clock());
     }
@@ -85,26 +84,32 @@ final class ForegroundNode {
           return true;
         }
       } catch (IOException e) {
-        // The node can start without a failed disk, and refuses Kafka's directories by itself.
+        // Continuing is safe: the node can start without a failed disk, and it refuses Kafka's
+        // directories itself.
         LOG.warn("It is unknown whether {} is Kafka's: {}", path, e.toString());
       }
     }
     return false;
   }
 
-  /** The settings of the file and of the command line together. */
+  /** Parses the node's settings from the settings file and the command line's overrides. */
   static NodeSettings settings(StartArguments arguments) {
     return StartSettings.of(arguments.file(), arguments.settings()).read();
   }
 
-  /** A node that serves clients, and its health and metrics. */
+  /**
+   * A started node, together with its HTTP server for health checks, metrics and the web console.
+   */
   record Started(Node node, Console console) {}
 
   static Started start(NodeSettings settings) {
     return start(RealWorld.create(), settings, new NodeWatch());
   }
 
-  /** The node's console responds from the first moment on. */
+  /**
+   * Starts the HTTP server and then the node, so that health checks get a response while the node
+   * is still starting.
+   */
   private static Started start(World world, NodeSettings settings, NodeWatch watch) {
     try {
       Console console = Console.start(world, settings, watch);
@@ -166,8 +171,9 @@ final class ForegroundNode {
   }
 
   /**
-   * The line that says that the node is ready. Its time counts from the start of the JVM. The
-   * process is older: it began as the launcher, which may have run a build.
+   * Returns the line that announces that the node is ready, with its listeners and startup time.
+   * The time counts from the start of the JVM, not of the process, because the launcher may have
+   * run a build first.
    */
   static String readyLine(Node node, NodeSettings settings) {
     List<String> listeners = new ArrayList<>();

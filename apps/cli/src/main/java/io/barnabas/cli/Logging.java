@@ -19,8 +19,8 @@ public final class Logging {
   private Logging() {}
 
   /**
-   * Chooses levels and form before the first logger exists. System properties of slf4j-simple
-   * override these choices.
+   * Sets the log levels and the line format for the given command. Must be called before the first
+   * logger is created. System properties of slf4j-simple override these defaults.
    */
   public static void configure(String... arguments) {
     boolean isNode = arguments.length > 0 && arguments[0].equals("start");
@@ -28,12 +28,13 @@ public final class Logging {
         Map.of(
             "defaultLogLevel", isNode ? "info" : "off",
             "log.org.apache.kafka", isNode ? "warn" : "off",
-            // The console's clients would warn of each node that is down, at each attempt.
+            // The web console's Kafka clients would log a warning for every attempt to connect to a
+            // node that is down.
             "log.org.apache.kafka.clients", isNode ? "error" : "off",
             // This package logs the stack trace of each exception that it throws.
             "log.org.apache.kafka.common.security.ssl", "off",
             "log.org.apache.ratis", isNode ? "error" : "off",
-            // The console of dev reports its own defects.
+            // The web console of "barnabas dev" must be able to log its own internal errors.
             "log.io.barnabas.console.web", "info",
             "showDateTime", "true",
             "dateTimeFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX",
@@ -41,13 +42,14 @@ public final class Logging {
             "showShortLogName", "true");
     settings.forEach((name, value) -> putIfAbsent(PREFIX + name, value));
     putIfAbsent("slf4j.provider", NodeLoggingProvider.class.getName());
-    // Otherwise slf4j names its provider at each start.
+    // Otherwise slf4j prints the name of its provider at every startup.
     putIfAbsent("slf4j.internal.verbosity", "WARN");
   }
 
   /**
-   * Makes each further line of the process a JSON object. That includes the lines of libraries that
-   * use the JDK's logging, print to the standard streams, or let an exception end a thread.
+   * Switches all further output of the process to JSON, one object per line. That includes the
+   * output of libraries that use the JDK's logging, print to the standard streams, or let an
+   * exception end a thread.
    */
   static void useJson(Clock clock) {
     JsonLog errors = new JsonLog(System.err, clock);

@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The program's entry. A plain {@code start} runs without the command line library. The library's
- * classes are too old for the AOT cache, and loading them would take longer than starting the node.
+ * The entry point of the {@code barnabas} command. A plain {@code start} bypasses picocli, because
+ * picocli's class files are too old for the AOT cache, and loading them would take longer than
+ * starting the node.
  */
 public final class Main {
   private static final int FAILURE = 1;
@@ -16,7 +17,7 @@ public final class Main {
 
   /** Runs a command and ends the process with its exit code. */
   public static void main(String[] arguments) {
-    // The code itself asks for no locale; libraries write dates and numbers in the default one.
+    // Barnabas never uses the default locale, but libraries format dates and numbers with it.
     Locale.setDefault(Locale.ROOT);
     Logging.configure(arguments);
     RealWorld.addCarrier();

@@ -22,8 +22,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code barnabas rehearse} runs once what a kind of process does. The JVM learns from this run
- * which classes belong into its AOT cache. The launcher runs this command on first use.
+ * {@code barnabas rehearse}: the training run for an AOT cache. It exercises a node or the commands
+ * once, so that the JVM can record which classes belong into the cache. {@link AotTraining} runs it
+ * when a cache is missing.
  */
 @Command(
     name = "rehearse",
@@ -32,15 +33,20 @@ import picocli.CommandLine.Parameters;
 final class RehearseCommand implements Callable<Integer> {
   private static final int PAGE_PART_BYTES = 64 * 1024;
 
-  /** A free port, as a node of this machine may have the usual one. */
+  /**
+   * The HTTP listener setting of a training node. It uses port 0, because a real node on this
+   * machine may have the default port.
+   */
   private static final String HTTP = "http.listener=http://127.0.0.1:0";
 
   private enum Kind {
-    /** A standalone node, which also starts after a crash and after a stop. */
+    /**
+     * Trains for a standalone node, including a restart after a crash and after a clean shutdown.
+     */
     NODE,
-    /** Every command, and the node that they use. */
+    /** Trains for the client commands, which run against a standalone node in the same process. */
     COMMANDS,
-    /** Both of these, and a cluster with a rolling restart. */
+    /** Trains for a standalone node, the client commands, and a cluster with a rolling restart. */
     SEVERAL
   }
 
@@ -58,7 +64,7 @@ final class RehearseCommand implements Callable<Integer> {
       description = "How long clients keep the nodes busy, to train the JIT compiler.")
   private int loadSeconds;
 
-  @Option(names = "--limit-seconds", description = "After how long it gives up.")
+  @Option(names = "--limit-seconds", description = "The time limit of the training run.")
   private int limitSeconds = 1_200;
 
   @Override
@@ -76,7 +82,8 @@ final class RehearseCommand implements Callable<Integer> {
   }
 
   /**
-   * The launcher's job runs unattended. If it hung, it would keep its memory and the caches' lock.
+   * Sleeps until the time limit, then kills this process and its children. Training runs
+   * unattended, and a hung run would hold its memory and the lock of the AOT caches forever.
    */
   private void haltAtLimit(Threads threads) {
     threads.sleep(TimeUnit.SECONDS.toNanos(limitSeconds));
@@ -85,7 +92,11 @@ final class RehearseCommand implements Callable<Integer> {
     Runtime.getRuntime().halt(1);
   }
 
-  /** Also leaves a copy of the running node's directory, which is what a crash would leave. */
+  /**
+   * Starts a standalone node, runs client commands against it, and returns whether all succeeded.
+   * When training for a node, it also copies the running node's data directory, to simulate a crash
+   * later.
+   */
   private boolean rehearseStandalone() throws IOException, InterruptedException {
     Path data = directory.resolve("data");
     NodeSettings settings = standalone(data);
@@ -111,7 +122,10 @@ final class RehearseCommand implements Callable<Integer> {
     }
   }
 
-  /** Otherwise a node's first scrape would have to load and link all code of the metrics. */
+  /**
+   * Requests {@code /metrics} once, so that the metrics classes get into the AOT cache and a real
+   * node's first scrape is fast.
+   */
   private static void scrape(InetSocketAddress console) throws IOException {
     try (SocketChannel channel = SocketChannel.open(console)) {
       channel.write(StandardCharsets.US_ASCII.encode("GET /metrics HTTP/1.1\r\n\r\n"));
@@ -135,7 +149,10 @@ final class RehearseCommand implements Callable<Integer> {
     }
   }
 
-  /** Leaves out the files that the running node removes meanwhile. */
+  /**
+   * Copies a directory tree recursively, skipping files that the running node deletes during the
+   * copy.
+   */
   private static void copy(Path from, Path to) throws IOException {
     try {
       Files.copy(from, to);

@@ -10,23 +10,29 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The commands that use the nodes of a rehearsal. Each method says whether all of them succeeded.
- *
- * @param directory has the lines that are produced
+ * Runs client commands against the nodes of an AOT training run. Each method returns whether all
+ * its commands succeeded.
+ * @param directory where the input file for {@code produce} is written
  */
 record RehearsedClients(String bootstrap, Path directory) {
-  /** The topic of {@link #useNode}. */
+  /** The topic that is created on the standalone node during AOT training. */
   static final String NODE_TOPIC = "rehearsal";
 
-  /** The topic of {@link #useCluster}. */
+  /** The replicated topic that is created on the cluster during AOT training. */
   static final String CLUSTER_TOPIC = "copied";
 
   private static final int LINES = 2_000;
 
-  /** So many that the restarts give the JIT compiler a profile of recovering a log. */
+  /**
+   * The partition count of the wide training topic. It is high enough that restarts give the JIT
+   * compiler a profile of log recovery.
+   */
   private static final int MANY_PARTITIONS = 300;
 
-  /** The entry of the process of {@link #useNodeFromOutside}. */
+  /**
+   * Runs the client commands in the child process that {@link #useNodeFromOutside} starts. The
+   * arguments are the bootstrap address and the working directory.
+   */
   static void main(String[] arguments) throws IOException {
     Locale.setDefault(Locale.ROOT);
     RehearsedClients clients = new RehearsedClients(arguments[0], Path.of(arguments[1]));
@@ -34,12 +40,18 @@ record RehearsedClients(String bootstrap, Path directory) {
     Runtime.getRuntime().exit(isWell ? 0 : 1);
   }
 
-  /** Runs the commands in another process, so that their classes stay out of this one's cache. */
+  /**
+   * Runs the client commands in a child process, so that their classes stay out of this process's
+   * AOT cache.
+   */
   boolean useNodeFromOutside() throws IOException, InterruptedException {
     return runOutside(RehearsedClients.class, bootstrap, directory.toString());
   }
 
-  /** Runs {@link RehearsedLoad} in another process, so that the JIT compiler has only the nodes. */
+  /**
+   * Produces and consumes on the topic for the given time, from a child process, so that this JVM's
+   * JIT profile covers only node code. Returns whether the load succeeded.
+   */
   boolean load(String topic, int seconds) throws IOException, InterruptedException {
     return seconds == 0
         || runOutside(RehearsedLoad.class, bootstrap, topic, Integer.toString(seconds));
@@ -59,7 +71,8 @@ record RehearsedClients(String bootstrap, Path directory) {
                 entry.getName()));
     command.addAll(List.of(arguments));
     ProcessBuilder process = new ProcessBuilder(command).inheritIO();
-    // These may name another collector, and the JVM takes only one.
+    // These variables may select a different garbage collector, and the JVM refuses to start with
+    // two.
     process
         .environment()
         .keySet()
@@ -87,14 +100,20 @@ record RehearsedClients(String bootstrap, Path directory) {
         List.of("produce", topic, lines));
   }
 
-  /** Only for the caches of nodes: leaves records of many partitions in the journal. */
+  /**
+   * Creates a topic with many partitions and produces to it, so that a restart has a large journal
+   * to recover. Used only when training for a node.
+   */
   boolean useManyPartitions() throws IOException {
     return run(
         List.of("topics", "create", "wide", "-p", Integer.toString(MANY_PARTITIONS)),
         List.of("produce", "wide", lines(), "-k", ":"));
   }
 
-  /** Only for the cache of the commands: an idle node must not pay for these classes. */
+  /**
+   * Runs the commands that read or write JSON, and the diagnosis commands. Used only when training
+   * the commands' AOT cache, because these classes would increase an idle node's memory.
+   */
   boolean useJson() throws IOException {
     return run(
         List.of("produce", NODE_TOPIC, lines(), "--json"),
@@ -103,7 +122,10 @@ record RehearsedClients(String bootstrap, Path directory) {
         List.of("events", "--topic", NODE_TOPIC));
   }
 
-  /** Needs two brokers. */
+  /**
+   * Creates a replicated topic and runs client commands and consumer groups on it. The cluster must
+   * have at least two brokers.
+   */
   boolean useCluster() throws IOException, InterruptedException {
     String topic = CLUSTER_TOPIC;
     return run(

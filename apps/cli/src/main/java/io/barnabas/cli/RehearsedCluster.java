@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The cluster of a rehearsal, in this process. Only the rehearsal's time limit ends its waits. For
- * one thread.
+ * A three-node cluster inside this process, for AOT training. Its methods wait without a timeout,
+ * and rely on the time limit of the training run. Not thread-safe.
  */
 final class RehearsedCluster implements AutoCloseable {
-  /** The fewest that keep a majority while one restarts. */
+  /** The smallest number of nodes that keeps a quorum majority while one node restarts. */
   private static final int NODES = 3;
 
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -70,8 +70,9 @@ final class RehearsedCluster implements AutoCloseable {
   }
 
   /**
-   * Moves every leadership, the active controller's and the group coordinator's too. Otherwise a
-   * node would load hundreds of classes during its first failover, while clients wait.
+   * Performs a rolling restart, which fails over every partition leader, the active controller and
+   * the group coordinator. Without this training, a node would load hundreds of classes during its
+   * first failover, while clients wait. Returns false if a node does not become ready again.
    */
   boolean restartEachNode(RehearsedClients operator) {
     for (int id = 0; id < NODES; id++) {

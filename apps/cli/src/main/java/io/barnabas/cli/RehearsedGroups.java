@@ -8,13 +8,19 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A group of each protocol reads and commits, so that the next coordinator has records to load. */
+/**
+ * An AOT training program in which one consumer group per group protocol reads and commits, so that
+ * the next group coordinator has records to load after a failover.
+ */
 final class RehearsedGroups {
   private static final Duration POLL_LIMIT = Duration.ofMinutes(1);
 
   private RehearsedGroups() {}
 
-  /** The entry of its process, with the bootstrap servers and a topic that has records. */
+  /**
+   * Consumes and commits with both group protocols. The arguments are the bootstrap servers and a
+   * topic that has records.
+   */
   static void main(String[] arguments) {
     for (String protocol : List.of("classic", "consumer")) {
       Map<String, Object> settings =

@@ -19,8 +19,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Thousands of requests of mixed sizes, about 4 MB a second. The AOT cache keeps the JIT compiler's
- * profile of them, so that a node need not run slow profiling code under its first load.
+ * An AOT training program that sends thousands of produce and fetch requests of mixed sizes, about
+ * 4 MB per second. The AOT cache stores the resulting JIT profile, so that a node need not run slow
+ * profiling code under its first load.
  */
 final class RehearsedLoad {
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -30,7 +31,10 @@ final class RehearsedLoad {
 
   private RehearsedLoad() {}
 
-  /** The entry of its process, with the bootstrap server, a topic and the seconds. */
+  /**
+   * Runs the training load. The arguments are the bootstrap server, the topic, and the duration in
+   * seconds.
+   */
   static void main(String[] arguments) throws ExecutionException, InterruptedException {
     World world = RealWorld.create();
     Map<String, Object> settings = Map.of("bootstrap.servers", arguments[0], "linger.ms", "0");

@@ -10,10 +10,9 @@ import java.util.Optional;
 
 /**
  * The arguments of {@code barnabas start}.
- *
- * @param settings by name; they override the settings of the file
- * @param takesOver whether directories of Kafka become the node's
- * @param zooKeeperData where such a broker has its metadata, if not in KRaft
+ * @param settings the settings on the command line, by name; they override those of the file
+ * @param takesOver whether to take over data directories that belong to a stopped Kafka broker
+ * @param zooKeeperData ZooKeeper's data directory, if that Kafka broker did not use KRaft
  */
 record StartArguments(
     Optional<Path> file,
@@ -24,15 +23,19 @@ record StartArguments(
     this(file, settings, false, Optional.empty());
   }
 
-  /** Reads the usual forms; empty for everything else, help and mistakes included. */
+  /**
+   * Parses the common forms of {@code barnabas start} without picocli. Returns empty for anything
+   * else, including help and mistakes, so that picocli handles it.
+   */
   static Optional<StartArguments> parse(String... given) {
     List<String> named = new ArrayList<>(List.of(given));
-    // A container has the option at every start.
+    // The container image passes this option on every startup, so the fast path must support it.
     boolean takesOver = named.indexOf("--take-over") == 1;
     if (takesOver) {
       named.remove(1);
     }
-    // The command line library reads arguments from a file whose name follows an @.
+    // An argument that begins with @ is left to picocli, which reads further arguments from that
+    // file.
     if (named.size() > 1 && !named.get(1).startsWith("-") && !named.get(1).startsWith("@")) {
       named.add(1, "--config");
     }

@@ -15,20 +15,20 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "start",
     description = {
-      "Run a node in the foreground until it is told to stop (Ctrl-C, SIGTERM).",
+      "Run a node in the foreground until Ctrl-C or SIGTERM.",
       "Without settings it listens on 127.0.0.1:9092 and keeps its data in ./data."
     })
 final class StartCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "The same as --config FILE, as kafka-server-start.sh takes it.")
+      description = "The same as --config FILE, for compatibility with kafka-server-start.sh.")
   private @Nullable Path plainFile;
 
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
-      description = "A properties file with settings, under Kafka's names.")
+      description = "A properties file with the node's settings, which have Kafka's names.")
   private @Nullable Path file;
 
   @Option(
@@ -40,7 +40,7 @@ final class StartCommand implements Callable<Integer> {
   @Option(
       names = "--override",
       paramLabel = "NAME=VALUE",
-      description = "The same as --setting, as kafka-server-start.sh takes it.")
+      description = "The same as --setting, for compatibility with kafka-server-start.sh.")
   void override(Map<String, String> given) {
     settings.putAll(given);
   }

@@ -12,21 +12,33 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Suggests corrections for an argument that a command does not take. */
 final class UnknownArgument {
-  /** The most letters in which a mistyped command may differ. Two swapped letters count as two. */
+  /**
+   * The largest edit distance at which a command is suggested for a typo. Two swapped letters count
+   * as two edits.
+   */
   private static final int MAX_EDITS = 2;
 
-  /** What other programs call these commands. A doctor tries each node's advertised address. */
+  /**
+   * Maps command names that other tools use to the equivalent commands here. A "doctor" command
+   * probes each node's advertised address, as {@code cluster status} does.
+   */
   private static final Map<String, String> OTHER_NAMES = Map.of("doctor", "status", "rm", "delete");
 
-  /** What users of kafka-storage.sh try. */
+  /**
+   * Command names that users of kafka-storage.sh may try. They get the hint that no formatting is
+   * needed.
+   */
   private static final Set<String> FORMATTING = Set.of("format", "storage", "random-uuid");
 
-  /** What rpk has below its command for topics. */
+  /** Commands that are subcommands of {@code topic} in rpk, but top-level commands here. */
   private static final Set<String> OF_RECORDS = Set.of("produce", "consume");
 
   private UnknownArgument() {}
 
-  /** A sentence with suggestions; empty if no command or option is similar. */
+  /**
+   * Returns a hint such as "Did you mean ...?" for an unknown argument, or empty if no command or
+   * option is similar.
+   */
   static Optional<String> hint(UnmatchedArgumentException wrong) {
     CommandLine command = wrong.getCommandLine();
     String name = wrong.getUnmatched().getFirst().replaceFirst("^-+", "");
@@ -56,7 +68,10 @@ final class UnknownArgument {
         : Optional.of("Did you mean '%s'?".formatted(String.join("' or '", meant)));
   }
 
-  /** Kafka's tools take options, such as --topic, where these commands take plain arguments. */
+  /**
+   * Adds a suggestion if the unknown option has the name of a positional parameter. Kafka's tools
+   * take options, such as --topic, where these commands take positional arguments.
+   */
   private static void addParameter(CommandLine command, String name, List<String> meant) {
     String label = name.toUpperCase(Locale.ROOT);
     if (command.getCommandSpec().positionalParameters().stream()
@@ -65,7 +80,10 @@ final class UnknownArgument {
     }
   }
 
-  /** Adds all commands of that name, including subcommands at any depth. */
+  /**
+   * Adds to the suggestions the full path of every subcommand with the given name, at any depth
+   * below the group.
+   */
   private static void addCommands(CommandLine group, String name, List<String> meant) {
     for (Map.Entry<String, CommandLine> command : group.getSubcommands().entrySet()) {
       if (command.getKey().equals(name)) {

@@ -14,9 +14,12 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** The addresses of the cluster, as the user gave them. */
+/** The bootstrap addresses that the user gave, each as {@code host:port}. */
 record Addresses(List<String> all) {
-  /** Long enough to send a lost first packet again. */
+  /**
+   * The timeout for connecting to one address. It is long enough for TCP to retransmit a lost SYN
+   * packet once.
+   */
   static final int CONNECT_LIMIT_MS = 1_200;
 
   Addresses {
@@ -24,20 +27,19 @@ record Addresses(List<String> all) {
   }
 
   /**
-   * The result of looking at one address.
-   *
-   * @param index of the address, in the order of the text
-   * @param port the protocol there; empty if the connection failed
-   * @param problem why no client can use it; empty if one can
+   * The result of probing one bootstrap address.
+   * @param index the position of the address in the user's list
+   * @param port the protocol detected on the port; empty if the connection failed
+   * @param problem why no client can use the address; an empty string if it is usable
    */
   record Found(int index, InetSocketAddress address, Optional<PortProtocol> port, String problem) {}
 
   /**
-   * Reads addresses with commas between them. Each may begin with a listener's name, as in
+   * Parses comma-separated bootstrap addresses. Each may begin with a listener name, as in
    * PLAINTEXT://host:9092.
-   *
-   * @param protocol the security protocol of the clients
-   * @throws InvalidArgumentException if an address asks for a protection that the protocol lacks
+   * @param protocol the clients' {@code security.protocol}
+   * @throws InvalidArgumentException if an address's prefix requires TLS or SASL and the protocol
+   * lacks it
    */
   static Addresses parse(String text, String protocol) {
     return new Addresses(
@@ -63,10 +65,11 @@ record Addresses(List<String> all) {
   }
 
   /**
-   * Asks all addresses at the same time, and returns the first that a client can use.
-   *
-   * @param speaksTls whether the clients use TLS: then only they can recognise a broker
-   * @throws AdminException if no address has a broker; it says why for each address
+   * Probes all bootstrap addresses in parallel, and returns the first that a Kafka client can use.
+   * @param speaksTls whether the clients use TLS, in which case the probe cannot verify that a
+   * broker is behind the port
+   * @throws AdminException if no address has a broker; the message gives the reason for each
+   * address
    * @throws InvalidArgumentException if an address is malformed
    */
   Found awaitBroker(boolean speaksTls) {

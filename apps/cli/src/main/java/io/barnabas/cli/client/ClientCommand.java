@@ -35,7 +35,8 @@ public abstract class ClientCommand implements Callable<Integer> {
       cluster.file().warnings().forEach(out::warn);
       run(cluster, out);
     } catch (TimeoutException | AdminException e) {
-      // A request that needs such a node fails with a timeout, which does not give the reason.
+      // A request to a node whose TLS or SASL handshake fails only times out, so print the real
+      // reason.
       cluster.failedHandshakes().forEach(out::warn);
       throw e;
     } finally {
@@ -44,7 +45,10 @@ public abstract class ClientCommand implements Callable<Integer> {
     return exitCode();
   }
 
-  /** Shows a view for each name. Programs get one array, also if some names fail. */
+  /**
+   * Awaits and prints the result for each name. With {@code --json}, the successful results are
+   * printed as one array, even if some names fail.
+   */
   protected static <T> void showEach(
       List<String> names, Outcomes<T> views, Consumer<T> forPeople, Output out) {
     List<T> all = new ArrayList<>();
@@ -52,7 +56,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     PerName.run(names, name -> show.accept(views.await(name)), () -> out.show(all, () -> {}));
   }
 
-  /** A command that also asks the nodes for reports. */
+  /** A command that needs both an admin client and a client for the nodes' diagnostic reports. */
   public abstract static class WithReports extends ClientCommand {
     protected abstract void run(Admin admin, Reports reports, Output out);
 

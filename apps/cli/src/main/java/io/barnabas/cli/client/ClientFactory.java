@@ -32,7 +32,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that name a cluster. Makes the clients for that cluster. */
+/**
+ * Holds the {@code --bootstrap} and {@code --client-config} options, and creates Kafka clients for
+ * the cluster that they name.
+ */
 public final class ClientFactory {
   public static final String DEFAULT_CLIENT_ID = "barnabas-cli";
 
@@ -41,7 +44,10 @@ public final class ClientFactory {
   private static final String REQUEST_LIMIT = "request.timeout.ms";
   private static final String CALL_LIMIT = "default.api.timeout.ms";
 
-  /** A share consumer refuses these, but the client's file may have them for other consumers. */
+  /**
+   * Settings that are removed before a share consumer is created. A share consumer rejects them,
+   * but the client settings file may have them for ordinary consumers.
+   */
   private static final List<String> NOT_FOR_SHARE_CONSUMERS =
       List.of(
           "auto.offset.reset",
@@ -60,8 +66,8 @@ public final class ClientFactory {
       paramLabel = "HOST:PORT",
       description = {
         "The bootstrap servers, separated by commas.",
-        "Default: $BARNABAS_BOOTSTRAP, else bootstrap.servers in the client's file, else"
-            + " 127.0.0.1:9092."
+        "Default: $BARNABAS_BOOTSTRAP, else bootstrap.servers in the"
+ + " --client-config file, else 127.0.0.1:9092."
       })
   private @Nullable String bootstrap;
 
@@ -80,7 +86,10 @@ public final class ClientFactory {
 
   private @Nullable ClientFile file;
 
-  /** For a second cluster, which other options name. */
+  /**
+   * Creates a factory for a second cluster, such as a mirror's source. It ignores {@code
+   * BARNABAS_CLIENT_CONFIG}.
+   */
   public static ClientFactory of(String bootstrap, Optional<Path> clientConfig) {
     ClientFactory factory = new ClientFactory();
     factory.isSecondCluster = true;
@@ -89,7 +98,10 @@ public final class ClientFactory {
     return factory;
   }
 
-  /** The settings of the client's file, by their names in Java. Prints the warnings about them. */
+  /**
+   * Returns the settings of the {@code --client-config} file under the Java clients' names, and
+   * prints any warnings about them.
+   */
   public Map<String, String> settings(Output out) {
     file().warnings().forEach(out::warn);
     return file().settings();
@@ -100,7 +112,10 @@ public final class ClientFactory {
     return String.join(",", addresses().all());
   }
 
-  /** The client's file. It is read once, because it may be a pipe. */
+  /**
+   * Returns the parsed {@code --client-config} file. It is read only once, because it may be a
+   * pipe.
+   */
   ClientFile file() {
     if (file == null) {
       file =
@@ -112,7 +127,10 @@ public final class ClientFactory {
     return file;
   }
 
-  /** A second cluster must not get the credentials of the first. */
+  /**
+   * Returns the file that {@code BARNABAS_CLIENT_CONFIG} names. Returns empty for a second cluster,
+   * which must not get the credentials of the first.
+   */
   private Optional<Path> defaultFile() {
     return unlessBlank(System.getenv("BARNABAS_CLIENT_CONFIG"))
         .filter(_ -> !isSecondCluster)
@@ -140,7 +158,7 @@ public final class ClientFactory {
     return admin(adminConfig());
   }
 
-  /** An admin client under a name that nodes know, to be closed by the caller. */
+  /** Creates an admin client with the given {@code client.id}. The caller must close it. */
   public Admin admin(String clientId) {
     Properties config = adminConfig();
     config.put("client.id", clientId);
@@ -160,14 +178,20 @@ public final class ClientFactory {
         });
   }
 
-  /** A sentence for each node with which the handshake of an admin client has failed. */
+  /**
+   * Returns one warning for each node with which an admin client's TLS or SASL handshake has
+   * failed.
+   */
   List<String> failedHandshakes() {
     return failedHandshakes.entrySet().stream()
         .map(each -> "%s cannot be asked. %s".formatted(each.getKey(), each.getValue()))
         .toList();
   }
 
-  /** Finds a node that takes connections, and returns a client that asks only this node. */
+  /**
+   * Finds a bootstrap node that accepts connections, and returns a client that sends its requests
+   * to that node.
+   */
   public NodeProbe askedNode() {
     Deadline deadline = Deadline.ofThisProcess();
     List<String> left = new ArrayList<>(addresses().all());
@@ -186,40 +210,55 @@ public final class ClientFactory {
     }
   }
 
-  /** A broker at one of the addresses, under an id that no real node has. */
+  /**
+   * Returns the address of a reachable bootstrap broker as a Kafka {@code Node}, with a placeholder
+   * ID that no real node has.
+   */
   public Node anyBroker() {
     InetSocketAddress address = awaitBroker().address();
     return new Node(Integer.MAX_VALUE, address.getHostString(), address.getPort());
   }
 
-  /** A client for chosen nodes, to be closed by the caller. */
+  /** Creates a client that sends requests directly to specific nodes. The caller must close it. */
   public NodeClient nodeClient() {
     return new NodeClient(unchecked(), true);
   }
 
-  /** A client for chosen nodes under a name that they know, to be closed by the caller. */
+  /**
+   * Creates a client with the given {@code client.id} that sends requests directly to specific
+   * nodes. The caller must close it.
+   */
   public NodeClient nodeClient(String clientId) {
     Properties config = unchecked();
     config.put("client.id", clientId);
     return new NodeClient(config, true);
   }
 
-  /** A client that asks each node about its replicas, to be closed by the caller. */
+  /**
+   * Creates a client that queries each node for the state of its replicas. The caller must close
+   * it.
+   */
   public ReplicaProbe replicaProbe() {
     return new ReplicaProbe(adminConfig());
   }
 
-  /** A client for the nodes' reports, to be closed by the caller. */
+  /** Creates a client that queries nodes for their diagnostic reports. The caller must close it. */
   public Reports reports() {
     return new Reports(adminConfig());
   }
 
-  /** Does not wait for a broker, because it may never be used. */
+  /**
+   * Creates a client for the nodes' diagnostic reports without first checking that a broker is
+   * reachable, for commands that may never use it.
+   */
   public Reports uncheckedReports() {
     return new Reports(unchecked());
   }
 
-  /** A suggested command with the options by which this command has named the cluster. */
+  /**
+   * Appends the user's {@code --bootstrap} and {@code --client-config} options to a suggested
+   * command, so that it reaches the same cluster.
+   */
   public ShellCommand withOptions(ShellCommand command) {
     ShellCommand addressed = bootstrap == null ? command : command.option("-b", bootstrap);
     return clientConfig == null ? addressed : addressed.option("--client-config", clientConfig);
@@ -227,7 +266,7 @@ public final class ClientFactory {
 
   private Properties adminConfig() {
     Properties config = config();
-    // The admin client refuses a request's limit that is longer than the call's.
+    // The admin client rejects a request.timeout.ms that is greater than default.api.timeout.ms.
     int callMs = millis(CALL_LIMIT, Math.max(CALL_LIMIT_MS, millis(REQUEST_LIMIT, 0)));
     config.putIfAbsent(CALL_LIMIT, Integer.toString(callMs));
     config.putIfAbsent(REQUEST_LIMIT, Integer.toString(Math.min(REQUEST_LIMIT_MS, callMs)));
@@ -264,7 +303,10 @@ public final class ClientFactory {
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
-  /** As {@link #consumer}, for a member of a share group. */
+  /**
+   * Creates a share consumer of byte arrays, without the file's settings that share consumers
+   * reject. The caller must close it.
+   */
   public ShareConsumer<byte[], byte[]> shareConsumer(Map<String, String> settings) {
     Properties config = config();
     NOT_FOR_SHARE_CONSUMERS.forEach(config::remove);
@@ -275,8 +317,8 @@ public final class ClientFactory {
   }
 
   /**
-   * The clients' settings; refuses at once when no broker is at any of the addresses. Kafka's
-   * clients would try for a minute and only say that time ran out.
+   * Returns the client settings after checking that a broker is reachable, and throws at once if
+   * none is. Kafka's clients would retry for a minute and then report only a timeout.
    */
   private Properties config() {
     awaitBroker();

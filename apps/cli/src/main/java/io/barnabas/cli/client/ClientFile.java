@@ -24,18 +24,20 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
 /**
- * The file of {@code --client-config}. It may have settings of other programs, too.
- *
- * @param settings by the names of Kafka's Java clients
- * @param warnings about settings that probably do not do what their author meant
+ * The parsed {@code --client-config} file. It may also contain settings of other programs.
+ * @param settings the values, under the names of Kafka's Java clients
+ * @param warnings messages about settings that probably do not do what their author meant
  */
 record ClientFile(Map<String, String> settings, List<String> warnings) {
-  /** For a command without a file. */
+  /** The empty configuration, used when no client settings file is given. */
   static final ClientFile NONE = new ClientFile(Map.of(), List.of());
 
   static final String PROTOCOL = "security.protocol";
 
-  /** Without one of these, a client would be less protected than the file asks. */
+  /**
+   * Security settings for which a misspelled name is an error instead of a warning, because
+   * ignoring one would make the connection less secure than intended.
+   */
   private static final Set<String> PROTECTING =
       Set.of(
           PROTOCOL,
@@ -46,7 +48,10 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
 
   private static final int MAX_EDITS = 2;
 
-  /** Comments may stand before the first block. */
+  /**
+   * How much of a key store or trust store is searched for a PEM header. Comments may precede the
+   * first PEM block.
+   */
   private static final int PEM_SEARCH_BYTES = 64 << 10;
 
   ClientFile {
@@ -82,7 +87,10 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
     return new ClientFile(LibrdkafkaSettings.translate(given), warnings);
   }
 
-  /** False for a pipe, which can be read only once, and if the clients will report a failure. */
+  /**
+   * Returns whether the file contains a PEM block. Returns false for a pipe, which can be read only
+   * once, and for an unreadable file, which the Kafka clients report later.
+   */
   private static boolean isPem(String location) {
     if (!Files.isRegularFile(Path.of(location))) {
       return false;
@@ -100,7 +108,8 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
     Set<String> unknown = new TreeSet<>(names);
     unknown.removeAll(known);
     if (!unknown.isEmpty()) {
-      // Loading these takes time, which most files do not need.
+      // Loading the producer's and consumer's config classes is slow, so it is done only if some
+      // names are still unknown.
       known.addAll(ProducerConfig.configNames());
       known.addAll(ConsumerConfig.configNames());
       unknown.removeAll(known);

@@ -15,10 +15,10 @@ import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.JaasContext;
 
 /**
- * Finds the values of a client's file with which no connection can work. The clients would report
- * them as a wrong port or a timeout. Checks only the settings that the protocol uses.
- *
- * @param entries by name
+ * Validates the security settings of a {@code --client-config} file, because Kafka's clients would
+ * report an invalid value as a wrong port or a timeout. Checks only the settings that the security
+ * protocol uses.
+ * @param entries the file's settings, by name
  */
 record ClientValues(Path file, Map<String, Entry> entries) {
   private static final String JAAS = "sasl.jaas.config";
@@ -27,9 +27,8 @@ record ClientValues(Path file, Map<String, Entry> entries) {
       List.of("ssl.truststore.location", "ssl.keystore.location");
 
   /**
-   * Returns if none is found.
-   *
-   * @throws AdminException that names the file and the line
+   * Validates the security protocol, the SASL settings and the paths of the TLS stores.
+   * @throws AdminException if a value is invalid; the message names the file and the line
    */
   void check() {
     require(
@@ -53,7 +52,10 @@ record ClientValues(Path file, Map<String, Entry> entries) {
     }
   }
 
-  /** Empty also if a config provider resolves it. */
+  /**
+   * Returns a setting's value, or empty if it is missing, blank, or a reference that a config
+   * provider resolves later.
+   */
   private Optional<String> value(String name) {
     return Optional.ofNullable(entries.get(name))
         .map(entry -> entry.value().strip())

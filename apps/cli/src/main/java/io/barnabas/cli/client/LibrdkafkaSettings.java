@@ -19,7 +19,7 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
  * that is given in both forms keeps Java's value. Certificates are always verified.
  */
 final class LibrdkafkaSettings {
-  /** The names that only librdkafka has, as far as they are looked at here. */
+  /** The librdkafka-only setting names that this class translates or rejects. */
   static final Set<String> NAMES =
       Set.of(
           "metadata.broker.list",
@@ -121,7 +121,7 @@ final class LibrdkafkaSettings {
       }
     }
     settings.replace("ssl.endpoint.identification.algorithm", "none", "");
-    // It stands for the system's certificates.
+    // In librdkafka, "probe" means the system's CA certificates, which Java uses by default.
     settings.remove("ssl.ca.location", "probe");
     if (get("ssl.truststore.location").or(() -> get("ssl.truststore.certificates")).isEmpty()) {
       pem("ssl.ca")

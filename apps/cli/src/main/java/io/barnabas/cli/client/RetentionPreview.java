@@ -21,32 +21,50 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 
-/** The records that a change of settings deletes, as sentences. Changes nothing. */
+/**
+ * Describes which records a change of retention settings would delete, for the confirmation prompt.
+ * Changes nothing.
+ */
 public record RetentionPreview(Admin admin, Reports reports) {
-  /** The topic settings that a node's setting with this prefix gives their defaults. */
+  /**
+   * The retention settings of a topic whose default comes from the broker setting of the same name
+   * with the prefix {@code log.}.
+   */
   private static final List<String> INHERITED =
       List.of("cleanup.policy", "retention.bytes", "retention.ms");
 
-  /** Of the topics that are alike. Each takes several requests. */
+  /**
+   * The most topics with the same overrides for which deleted records are counted. Each topic takes
+   * several requests.
+   */
   private static final int MAX_COUNTED = 10;
 
   private static final String OF_NODES = "log.";
   private static final String TIERED = "remote.storage.enable";
 
-  /** Whether one of these settings of a topic or of nodes decides which records are kept. */
+  /**
+   * Returns whether any of the topic or broker settings being set or removed affects which records
+   * are retained.
+   */
   public static boolean concerns(Map<String, String> set, Collection<String> unset) {
     return Stream.concat(set.keySet().stream(), unset.stream())
         .anyMatch(
             name -> name.equals(TIERED) || INHERITED.contains(name.replaceFirst("^log\\.", "")));
   }
 
-  /** For a topic's own settings. Fails as the change would, if it is invalid. */
+  /**
+   * Returns sentences that describe the records that this change of a topic's settings would
+   * delete. Throws if the change is invalid.
+   */
   public List<String> ofTopic(String topic, Map<String, String> set, List<String> unset) {
     ResourceSettings.ofTopic(topic).validate(admin, set, unset);
     return withWarnings(losses(topic, set, unset), set);
   }
 
-  /** For the settings of nodes, which topics inherit. Fails as {@link #ofTopic} does. */
+  /**
+   * Returns sentences that describe the records that this change of broker settings would delete in
+   * the topics that inherit them. Throws if the change is invalid.
+   */
   public List<String> ofNodes(ResourceSettings nodes, Map<String, String> set, List<String> unset) {
     nodes.validate(admin, set, unset);
     List<String> losses = new ArrayList<>();
@@ -60,7 +78,10 @@ public record RetentionPreview(Admin admin, Reports reports) {
         : Stream.concat(losses.stream(), ResourceSettings.retentionWarnings(set).stream()).toList();
   }
 
-  /** The topics by their own values of the inherited settings, so that one stands for many. */
+  /**
+   * Groups all topics by their own overrides of the retention settings, so that one topic can be
+   * previewed on behalf of its group.
+   */
   private Map<Map<String, String>, List<String>> alike() {
     Map<Map<String, String>, List<String>> alike = new LinkedHashMap<>();
     TopicConfigs.read(admin, Blocking.await(admin.listTopics().names()))
@@ -107,7 +128,11 @@ public record RetentionPreview(Admin admin, Reports reports) {
     return losses;
   }
 
-  /** A failure must not keep an operator from the change, such as when a disk is full. */
+  /**
+   * Describes the records that the change would delete from one topic. If they cannot be counted,
+   * it returns a warning instead of throwing, because an operator must still be able to shorten
+   * retention, such as when a disk is full.
+   */
   private List<String> losses(String topic, Map<String, String> set, List<String> unset) {
     try {
       return SettingsChange.plan(admin, reports, topic, set, unset).losses().stream()

@@ -9,7 +9,9 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** Prints the settings of a topic, a group, a node or the cluster, and confirms their changes. */
 public record SettingsPrinter(ResourceSettings settings, Admin admin, Output out) {
-  /** Prints settings with their values and origins; all if none is wanted. */
+  /**
+   * Prints the named settings with their values and sources, or all settings if no name is given.
+   */
   public void get(List<String> wanted, boolean onlyOwn) {
     print(settings.describe(admin, wanted, onlyOwn));
   }
@@ -29,7 +31,7 @@ public record SettingsPrinter(ResourceSettings settings, Admin admin, Output out
     warnOfRetention(values, out);
   }
 
-  /** Removes values, and prints their names. */
+  /** Removes the overrides of the named settings, and prints their names. */
   public void unset(List<String> names) {
     settings.alter(admin, Map.of(), names);
     out.show(
@@ -37,7 +39,10 @@ public record SettingsPrinter(ResourceSettings settings, Admin admin, Output out
         "Removed %s from %s.".formatted(String.join(", ", names), settings.owner()));
   }
 
-  /** Warns of a retention that is probably shorter than meant. */
+  /**
+   * Prints a warning if a retention value that was just set is so short that it is probably a
+   * mistake.
+   */
   public static void warnOfRetention(Map<String, String> written, Output out) {
     ResourceSettings.retentionWarnings(written).forEach(out.isJson() ? out::warn : out::line);
   }

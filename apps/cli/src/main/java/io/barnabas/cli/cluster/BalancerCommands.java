@@ -47,7 +47,7 @@ final class BalancerCommands {
     }
   }
 
-  @Command(name = "pause", description = "Let no move begin. Running moves go on.")
+  @Command(name = "pause", description = "Pause the balancer: no new moves start, and running moves continue.")
   static final class Pause extends Request {
     @Override
     BalancerView send(BalancerControl balancer) {
@@ -60,7 +60,7 @@ final class BalancerCommands {
     }
   }
 
-  @Command(name = "resume", description = "Let moves begin again, after pause or cancel.")
+  @Command(name = "resume", description = "Resume the balancer after pause or cancel.")
   static final class Resume extends Request {
     @Override
     BalancerView send(BalancerControl balancer) {
@@ -76,8 +76,8 @@ final class BalancerCommands {
   @Command(
       name = "cancel",
       description =
-          "Drop the queued moves, undo the running ones, and pause. A new replica that is already"
-              + " in sync stays.")
+          "Drop the queued moves, revert the running ones, and pause the balancer."
+ + " New replicas that are already in sync are kept.")
   static final class Cancel extends Request {
     @Override
     BalancerView send(BalancerControl balancer) {
@@ -94,9 +94,9 @@ final class BalancerCommands {
   @Command(
       name = "maintenance",
       description = {
-        "Begin or end the maintenance of a node. It hands over its leaderships, gets no replicas"
-            + " from the balancer, and keeps its own, and its place as a voter, however long it is"
-            + " down."
+        "Turn maintenance mode on or off for a node. The node hands over its"
+ + " leaderships, and the balancer gives it no new replicas. It keeps its"
+ + " replicas and remains a voter, however long it is down."
       })
   static final class Maintenance extends Request {
     @Parameters(
@@ -105,7 +105,7 @@ final class BalancerCommands {
         description = "The node.id of the broker or controller.")
     private int node;
 
-    @Parameters(index = "1", paramLabel = "on|off", description = "Begin it, or end it.")
+    @Parameters(index = "1", paramLabel = "on|off", description = "Whether maintenance mode is turned on or off.")
     private String state = "";
 
     @Override

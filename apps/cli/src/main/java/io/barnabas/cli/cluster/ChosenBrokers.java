@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that name the brokers which are to leave. */
+/**
+ * The command arguments that select the brokers to drain or remove, either by ID or with {@code
+ * --from-node}.
+ */
 final class ChosenBrokers {
   @Parameters(arity = "0..*", paramLabel = "NODE", description = "The node.id of each broker.")
   private List<Integer> named = List.of();
@@ -17,10 +20,11 @@ final class ChosenBrokers {
   @Option(
       names = "--from-node",
       paramLabel = "NODE",
-      description = "All brokers with this node.id or a higher one. There may be none.")
+      description = "Select all brokers with this node.id or a higher one. It is not an error"
+ + " if there are none.")
   private @Nullable Integer lowest;
 
-  /** The ids. Those that the user has named may be unknown to the cluster. */
+  /** Returns the IDs of the selected brokers, without checking that explicitly named ones exist. */
   List<Integer> ids(Admin admin) {
     if (named.isEmpty() == (lowest == null)) {
       throw new InvalidArgumentException("Name the brokers, or give --from-node instead.");
@@ -32,7 +36,9 @@ final class ChosenBrokers {
     return Brokers.ids(admin).stream().filter(id -> id >= from).toList();
   }
 
-  /** The ids, which all must be those of registered brokers. */
+  /**
+   * Returns the IDs of the selected brokers, and throws if one is not registered in the cluster.
+   */
   List<Integer> registered(Admin admin) {
     List<Integer> ids = ids(admin);
     List<Integer> known = Brokers.ids(admin);

@@ -18,14 +18,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas cluster balance}. */
 @Command(
     name = "balance",
     description = {
       "Show which partitions should move to other nodes, and why. The plan evens out"
           + " replicas and leaders within each topic, and spreads replicas over racks.",
-      "--execute hands the plan to the active controller, which goes on if the command is"
-          + " interrupted."
+      "--execute submits the plan to the active controller, which continues even"
+ + " if this command is interrupted."
     },
     subcommands = {
       BalancerCommands.Pause.class,

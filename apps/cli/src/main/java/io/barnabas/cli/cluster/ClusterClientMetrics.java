@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas cluster client-metrics}. */
 @Command(
     name = "client-metrics",
     description = "Choose which metrics clients push to the brokers (KIP-714).",
@@ -62,7 +61,7 @@ final class ClusterClientMetrics extends CommandGroup {
     @Option(
         names = "--interval",
         paramLabel = "TIME",
-        description = "The time between two pushes, such as 1m. Default: 5m.")
+        description = "How often clients push their metrics, such as 1m. Default: 5m.")
     private String interval = "5m";
 
     @Override

@@ -4,7 +4,6 @@ import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.restore.RecoverCommand;
 import picocli.CommandLine.Command;
 
-/** {@code barnabas cluster}. */
 @Command(
     name = "cluster",
     description =

@@ -22,18 +22,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas cluster config}. */
 @Command(
     name = "config",
-    description = "Show and change the settings of all nodes or of one, while they run.",
+    description = "Show and change dynamic broker settings, cluster-wide or for one broker.",
     subcommands = {ClusterConfig.Get.class, ClusterConfig.Set.class, ClusterConfig.Unset.class})
 final class ClusterConfig extends CommandGroup {
-  /** A command about the values for all nodes, or for one. */
+  /**
+   * The base of the commands that read or change dynamic broker settings, either cluster-wide or
+   * for the broker given with {@code --node}.
+   */
   abstract static class OfNodes extends ClientCommand {
     @Option(
         names = "--node",
         paramLabel = "NODE",
-        description = "The node.id of one broker. Default: the values for all nodes.")
+        description = "The node.id of one broker. Default: the cluster-wide values.")
     private @Nullable Integer node;
 
     final ResourceSettings settings(Admin admin) {
@@ -45,7 +47,8 @@ final class ClusterConfig extends CommandGroup {
 
   @Command(
       name = "get",
-      description = "Show the values for all nodes, or all settings of one node.")
+      description = "Show the cluster-wide dynamic settings, or with --node all settings of one"
+ + " broker.")
   static final class Get extends OfNodes {
     @Parameters(
         arity = "0..*",
@@ -67,7 +70,10 @@ final class ClusterConfig extends CommandGroup {
     }
   }
 
-  /** A command that changes values, and so perhaps the retention that topics inherit. */
+  /**
+   * The base of the commands that set or remove dynamic broker settings. It asks for confirmation
+   * if topics would inherit a retention that deletes records.
+   */
   abstract static class Change extends OfNodes {
     @Mixin private Confirmation confirmation = new Confirmation();
 
@@ -90,7 +96,7 @@ final class ClusterConfig extends CommandGroup {
     }
   }
 
-  @Command(name = "set", description = "Set values that override the nodes' files.")
+  @Command(name = "set", description = "Set dynamic values, which override the nodes' settings files.")
   static final class Set extends Change {
     @Parameters(
         arity = "1..*",
@@ -104,7 +110,7 @@ final class ClusterConfig extends CommandGroup {
     }
   }
 
-  @Command(name = "unset", description = "Remove values that were set with this command.")
+  @Command(name = "unset", description = "Remove dynamic values that were set with 'barnabas cluster config set'.")
   static final class Unset extends Change {
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The settings.")
     private List<String> names = new ArrayList<>();

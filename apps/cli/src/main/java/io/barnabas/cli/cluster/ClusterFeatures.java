@@ -13,7 +13,6 @@ import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas cluster features}. */
 @Command(
     name = "features",
     description = "Show and change feature levels, such as barnabas.version.",
@@ -25,7 +24,7 @@ import picocli.CommandLine.Parameters;
 final class ClusterFeatures extends CommandGroup {
   @Command(
       name = "list",
-      description = "List the cluster's levels, and those that a node supports.")
+      description = "List the finalized feature levels, and the range that a node supports.")
   static final class Show extends ClientCommand.WithAdmin {
     @Override
     protected void run(Admin admin, Output out) {
@@ -36,7 +35,10 @@ final class ClusterFeatures extends CommandGroup {
     }
   }
 
-  /** Changes levels in one direction, all or nothing. */
+  /**
+   * The base of the commands that upgrade or downgrade feature levels. Either all given levels
+   * change, or none does.
+   */
   abstract static class Change extends ClientCommand.WithAdmin {
     @Parameters(arity = "1..*", paramLabel = "FEATURE=LEVEL", description = "The new levels.")
     private Map<String, Short> levels = new LinkedHashMap<>();
@@ -58,14 +60,14 @@ final class ClusterFeatures extends CommandGroup {
     }
   }
 
-  @Command(name = "upgrade", description = "Raise levels. All nodes must support the new ones.")
+  @Command(name = "upgrade", description = "Raise feature levels. All nodes must support the new levels.")
   static final class Upgrade extends Change {
     Upgrade() {
       super(UpgradeType.UPGRADE);
     }
   }
 
-  @Command(name = "downgrade", description = "Lower levels, unless that would lose metadata.")
+  @Command(name = "downgrade", description = "Lower feature levels, unless that would lose metadata.")
   static final class Downgrade extends Change {
     Downgrade() {
       super(UpgradeType.SAFE_DOWNGRADE);

@@ -12,7 +12,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas cluster log-level}. */
 @Command(
     name = "log-level",
     description = "Show a broker's log levels, or change them until the node restarts.")

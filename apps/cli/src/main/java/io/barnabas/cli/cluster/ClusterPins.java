@@ -17,10 +17,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas cluster pins}. */
 @Command(
     name = "pins",
-    description = "Show and change which partitions the balancer leaves where they are.",
+    description = "List, add and release pins. The balancer does not move a pinned partition.",
     subcommands = {ClusterPins.Show.class, ClusterPins.Add.class, ClusterPins.Release.class})
 final class ClusterPins extends CommandGroup {
   @Command(name = "list", description = "List the pinned partitions, with their replicas.")
@@ -73,7 +72,7 @@ final class ClusterPins extends CommandGroup {
   @Command(
       name = "add",
       description =
-          "Pin partitions to the replicas that they have. --all leaves internal topics out.")
+          "Pin partitions to their current replicas. --all excludes internal topics.")
   static final class Add extends Change {
     Add() {
       super(true);

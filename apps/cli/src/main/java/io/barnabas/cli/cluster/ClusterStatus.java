@@ -19,16 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code barnabas cluster status}. */
 @Command(
     name = "status",
     description = {
       "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
-      "The exit code is 0 if all brokers and voters are up and none hangs, no disk is full,"
-          + " failed or hung, tiered storage and the background tasks work, no partition is"
-          + " offline or under-replicated, no certificate has expired,"
-          + " and no loss of records waits to be accepted;"
-          + " 3 if not; 1 if no node responds."
+      "The exit code is 0 if the cluster is healthy, 3 if it is not, and 1 if no"
+ + " node responds. Healthy means that all brokers and voters are up and"
+ + " responsive; no disk is full, failed or hung; tiered storage and the"
+ + " background tasks work; no partition is offline or under-replicated; no"
+ + " certificate has expired; and no loss of records is waiting to be accepted."
     })
 final class ClusterStatus extends ClientCommand {
   private static final int UNHEALTHY = 3;
@@ -57,7 +56,10 @@ final class ClusterStatus extends ClientCommand {
     return isHealthy ? 0 : UNHEALTHY;
   }
 
-  /** A starting node knows only its quorum. */
+  /**
+   * Prints the state of the quorum and its voters. This is all that a node can report while it is
+   * still starting.
+   */
   private static void print(Output out, QuorumView quorum) {
     out.line(quorum.sentence());
     Table table = new Table(">CONTROLLER", "ADDRESS", "STATE");

@@ -72,19 +72,22 @@ final class ElectionCommands {
   @Command(
       name = "elect-unclean",
       description = {
-        "Run an unclean election: the running replica with the newest records leads an offline"
-            + " partition. It first shows what each replica would lose.",
-        "A corrupt replica copies what it lacks from the running replicas, and skips the rest. One"
-            + " whose data directory is gone begins empty. In these two cases all others, stopped"
-            + " ones too, set their files aside and copy its log. Otherwise they set aside only the"
-            + " records that it lacks.",
+        "Run an unclean election, which makes the running replica with the newest"
+ + " records the leader of an offline partition. The command first shows what"
+ + " would be lost with each replica.",
+        "If the elected replica is corrupt, it copies its missing records from the"
+ + " running replicas, and skips those that none has. If its data directory is"
+ + " gone, it starts with an empty log. In both cases all other replicas,"
+ + " including stopped ones, set their files aside and copy the new leader's"
+ + " log. Otherwise they set aside only the records that the new leader lacks.",
         "Acknowledged records that the new leader lacks or cannot read are lost."
       })
   static final class Unclean extends ClientCommand.WithReports {
     @Parameters(
         arity = "1..*",
         paramLabel = "TOPIC[:PARTITIONS]",
-        description = "The partitions, such as words:0,3. Those that are served stay as they are.")
+        description = "The partitions, such as words:0,3. Partitions that are online are not"
+ + " changed.")
     private List<String> choices = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Only show what would be lost.")
@@ -99,7 +102,8 @@ final class ElectionCommands {
         dryRun(LeaderElections.previewUnclean(reports, chosen), out);
         return;
       }
-      // Programs expect exactly one object for each partition.
+      // The preview is skipped with --json, because programs expect exactly one object for each
+      // partition.
       if (!out.isJson()) {
         preview(reports, chosen, out);
       }

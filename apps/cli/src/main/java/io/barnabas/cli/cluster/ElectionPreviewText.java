@@ -11,11 +11,14 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** Prints the preview of an unclean election for people. */
+/** Prints the preview of an unclean election as human-readable text. */
 final class ElectionPreviewText {
   private ElectionPreviewText() {}
 
-  /** Prints the replicas of a waiting partition, the choice, and what the numbers leave out. */
+  /**
+   * Prints a table of an offline partition's replicas, which replica an unclean election would
+   * choose, and warnings about losses that the table cannot count.
+   */
   static void print(Output out, Partition partition) {
     out.line(
         "%s-%s is offline. %s"

@@ -42,8 +42,8 @@ final class MembershipCommands {
     @Option(
         names = "--avoidable",
         description =
-            "Count only harm that a later stop could avoid. A partition with one replica, for"
-                + " example, is no reason to wait.")
+            "Ignore outages that waiting cannot avoid, such as that of a partition with"
+ + " only one replica.")
     private boolean isOnlyAvoidable;
 
     private boolean isReady;
@@ -74,7 +74,7 @@ final class MembershipCommands {
 
   @Command(
       name = "add-controller",
-      description = "Make a running node with the controller role a voter.")
+      description = "Add a running controller to the quorum's voters.")
   static final class AddController extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
     private int id;
@@ -89,7 +89,8 @@ final class MembershipCommands {
 
   @Command(
       name = "remove-controller",
-      description = "Remove a controller from the voters. A broker stays a broker.")
+      description = "Remove a controller from the quorum's voters. If the node is also a"
+ + " broker, it remains one.")
   static final class RemoveController extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "NODE", description = "The node.id of the controller.")
     private int id;
@@ -144,7 +145,8 @@ final class MembershipCommands {
   @Command(
       name = "ready-to-remove",
       description = {
-        "Check whether brokers are drained, so that they may be stopped for good.",
+        "Check whether brokers are drained, so that they can be shut down"
+ + " permanently.",
         "The exit code is 0 if they are, 3 if not, 1 if no node responds."
       })
   static final class ReadyToRemove extends ClientCommand {
@@ -209,8 +211,8 @@ final class MembershipCommands {
       description = {
         "Unregister a node that is permanently gone. Partitions stop waiting for it, so records"
             + " that only this node has are lost.",
-        "For a broker that runs, use remove-broker: it copies the replicas first. After this"
-            + " command, remove-broker gives the partitions other replicas."
+        "For a running broker, use remove-broker instead, which copies its replicas"
+ + " first. After unregister, run remove-broker to replace the node's replicas."
       })
   static final class Unregister extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "NODE", description = "The node.id of the node.")

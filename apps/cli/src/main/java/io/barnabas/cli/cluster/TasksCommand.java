@@ -14,7 +14,6 @@ import io.barnabas.reports.node.TasksReport.Task;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code barnabas cluster tasks}. */
 @Command(
     name = "tasks",
     description = "Show each node's background tasks, with their last success and their failures.")

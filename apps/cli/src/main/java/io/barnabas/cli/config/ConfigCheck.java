@@ -21,13 +21,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas config check}. */
 @Command(
     name = "check",
     description = {
-      "Show the effect of each line of a file with settings, such as Apache Kafka's"
-          + " server.properties.",
-      "The exit code is 0 if a node starts with the file and knows all its names, 1 if not."
+      "Show the effect of each line of a settings file, such as Apache Kafka's"
+ + " server.properties.",
+      "The exit code is 0 if the file is valid and has no unknown settings, and 1"
+ + " otherwise."
     })
 final class ConfigCheck implements Callable<Integer> {
   private static final int REFUSED = 1;
@@ -39,13 +39,15 @@ final class ConfigCheck implements Callable<Integer> {
   private boolean json;
 
   /**
-   * One line of the file.
-   *
-   * @param number 0 if the line is unknown
+   * One line of the settings file, with the effect that its setting has.
+   * @param number the line number, or 0 if it is unknown
    */
   private record Line(int number, GivenSetting setting) {}
 
-  /** Programs take {@code starts} for the outcome of the check, which unknown names fail. */
+  /**
+   * The JSON output of {@code config check}. Programs read {@code starts} as the result of the
+   * check, so it is also false if a setting's name is unknown.
+   */
   private record Verdict(boolean starts, List<JsonLine> settings) {}
 
   private record JsonLine(Optional<Integer> line, String name, String use, String sentence) {}

@@ -3,9 +3,8 @@ package io.barnabas.cli.config;
 import io.barnabas.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
-/** {@code barnabas config}. */
 @Command(
     name = "config",
-    description = "Check a settings file: no node is needed, and nothing is changed.",
+    description = "Check a settings file. Needs no running node, and changes nothing.",
     subcommands = ConfigCheck.class)
 public final class ConfigCommand extends CommandGroup {}

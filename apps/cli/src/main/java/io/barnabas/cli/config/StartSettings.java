@@ -18,16 +18,23 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The settings of a file and of the command line together, with their line numbers. */
+/**
+ * The settings with which a node starts, merged from its file and the command line. It keeps the
+ * line numbers for error messages.
+ */
 public final class StartSettings {
   private static final Logger LOG = LoggerFactory.getLogger(StartSettings.class);
 
   /**
-   * With a file from the time of ZooKeeper, three brokers would bootstrap three separate clusters.
+   * A setting that gets its own warning if no quorum is configured: brokers started with
+   * ZooKeeper-era files would each bootstrap a separate cluster.
    */
   private static final String OLD_CLUSTER = "zookeeper.connect";
 
-  /** Limits that an operator may believe to hold. */
+  /**
+   * Obsolete quota settings that get their own warning, because an operator may believe that they
+   * are still enforced.
+   */
   private static final List<String> OLD_QUOTAS =
       List.of("quota.producer.default", "quota.consumer.default");
 
@@ -74,7 +81,7 @@ public final class StartSettings {
     }
   }
 
-  /** By name, and not checked. */
+  /** Returns the raw settings by name, without parsing or validating them. */
   public Map<String, String> asGiven() {
     return Map.copyOf(settings);
   }
@@ -100,7 +107,10 @@ public final class StartSettings {
     return "./barnabas config check " + file;
   }
 
-  /** One line about all settings that do not have the effect that the user may expect. */
+  /**
+   * Returns one warning line about all settings that are unknown, have no effect, or act
+   * differently than in Kafka. Returns empty if there are none.
+   */
   Optional<String> warning(NodeSettings read) {
     List<GivenSetting> given = read.given();
     String nothing = names(given, Use.WITHOUT_EFFECT, Use.LEFT_OVER);

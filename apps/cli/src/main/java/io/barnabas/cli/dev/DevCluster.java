@@ -37,16 +37,24 @@ final class DevCluster {
   private final boolean isJson;
   private final ConcurrentNavigableMap<Integer, DevNode> nodes = new ConcurrentSkipListMap<>();
 
-  /** The nodes that were ready once. */
+  /** The IDs of the nodes that have become ready at least once. */
   private final Set<Integer> ready = ConcurrentHashMap.newKeySet();
 
-  /** The nodes that have ended, unless the console has ended them. */
+  /**
+   * The IDs of the nodes whose process has exited without being stopped or killed by this program.
+   */
   private final Set<Integer> lost = ConcurrentHashMap.newKeySet();
 
-  /** Opens when all nodes are lost, or one could not start. */
+  /**
+   * Is released when the cluster should shut down: all nodes have exited unexpectedly, one could
+   * not start, or standard input has ended.
+   */
   private final CountDownLatch over = new CountDownLatch(1);
 
-  /** Held while a node restarts, and while all stop. */
+  /**
+   * The lock that is held while a node restarts and during shutdown, so that no node is started
+   * while the others are being stopped.
+   */
   private final ReentrantLock changing = new ReentrantLock();
 
   private final AtomicBoolean hasSaidHowToUse = new AtomicBoolean();
@@ -113,7 +121,7 @@ final class DevCluster {
     over.countDown();
   }
 
-  /** The newest process of each node, by id. */
+  /** Returns the most recently started process of each node, in the order of the node IDs. */
   List<DevNode> nodes() {
     return List.copyOf(nodes.values());
   }
@@ -168,7 +176,10 @@ final class DevCluster {
     }
   }
 
-  /** A process that a signal ended had no time to say why. */
+  /**
+   * Describes how a node's process ended. The last log line is quoted only if no signal killed the
+   * process, because a killed process logs no reason.
+   */
   private static String end(DevNode node, int exitCode) {
     if (node.wasToldToEnd() && exitCode == STOPPED) {
       return "has stopped";
@@ -208,7 +219,7 @@ final class DevCluster {
   /** Stops one node after the other, so that each can hand its work over to the remaining ones. */
   private void stop() {
     stopping = true;
-    // The process ends with the lock held.
+    // The lock is never released, so that no node restarts before this process halts.
     changing.lock();
     nodes().forEach(DevNode::wake);
     for (DevNode node : nodes()) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "dev",
     description = {
-      "Run a cluster on this machine, to try things, until it is told to stop (Ctrl-C, SIGTERM).",
+      "Run a local development cluster until Ctrl-C or SIGTERM.",
       "With --dir the directory keeps each node's settings, data and log output. The"
           + " same command then starts the same cluster again."
     })
@@ -30,7 +30,8 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--dir"},
       paramLabel = "DIRECTORY",
-      description = "The cluster's directory. Default: a temporary one, deleted at the end.")
+      description = "The cluster's directory. Default: a temporary directory that is deleted on"
+ + " exit.")
   private @Nullable Path directory;
 
   @Option(
@@ -39,7 +40,8 @@ public final class DevCommand implements Callable<Integer> {
       description = {
         "The first node's port for clients. The other nodes get the next ports. The"
             + " ports for the quorum, for metrics and for the console follow.",
-        "0 picks any free ports. Default: from 9092 on if these are free, else any."
+        "0 picks any free ports. Default: 9092 and up if those are free, else any"
+ + " free ports."
       })
   private @Nullable Integer port;
 
@@ -53,21 +55,24 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = "--stop-on-eof",
       description =
-          "Also stop when standard input ends. With a pipe there, the cluster cannot outlive"
-              + " the program that started it.")
+          "Also stop when standard input closes. If standard input is a pipe, the"
+ + " cluster cannot outlive the program that started it.")
   private boolean stopsOnEof;
 
-  @Option(names = "--tiered", description = "Turn on tiered storage, with a folder as the store.")
+  @Option(names = "--tiered", description = "Enable tiered storage, with a local folder as the object store.")
   private boolean isTiered;
 
   @Option(
       names = "--schema-registry",
       description =
-          "Turn on the schema registry, on the ports from 8081 on if these are free. With --port,"
-              + " its ports follow the console's.")
+          "Enable the schema registry, on ports 8081 and up if those are free. With"
+ + " --port, its ports follow the console's port.")
   private boolean hasSchemaRegistry;
 
-  /** Refuses a wrong number while arguments are read, before the launcher prepares anything. */
+  /**
+   * Sets the node count. It is validated during argument parsing, so that a wrong count fails
+   * before anything is prepared.
+   */
   @Option(
       names = {"-n", "--nodes"},
       paramLabel = "COUNT",

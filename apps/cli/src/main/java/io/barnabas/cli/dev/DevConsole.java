@@ -37,7 +37,9 @@ final class DevConsole implements Cluster {
   private final DevCluster cluster;
   private final boolean isOpen;
 
-  /** The input of a fault. */
+  /**
+   * The request of the endpoints that kill, pause, resume or restart a node: the ID of that node.
+   */
   record NodeId(int id) {}
 
   /**
@@ -60,10 +62,9 @@ final class DevConsole implements Cluster {
   }
 
   /**
-   * Serves the console on a loopback address until the process ends.
-   *
-   * @param port any other one is taken if this one is in use
-   * @return the console's address for a browser
+   * Serves the web console on a loopback address until the process ends.
+   * @param port the preferred port; a free one is chosen if it is in use
+   * @return the console's URL
    */
   static String start(DevCluster cluster, int port) throws IOException {
     World world = RealWorld.create();
@@ -90,7 +91,10 @@ final class DevConsole implements Cluster {
     }
   }
 
-  /** A user may have edited the node's file. */
+  /**
+   * Returns whether all listeners in the node's settings file use PLAINTEXT. The user may have
+   * edited the file to add TLS or SASL.
+   */
   private static boolean isPlaintext(DevMember member) {
     NodeSettings settings = StartSettings.of(Optional.of(member.settings()), Map.of()).read();
     return settings.listeners().stream()

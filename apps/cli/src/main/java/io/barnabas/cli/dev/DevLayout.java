@@ -30,17 +30,20 @@ final class DevLayout {
   private static final int ANY_PORT = 0;
   private static final int MAX_PORT = 65_535;
 
-  /** The ports of each node: for clients, for the quorum, and for metrics and health. */
+  /**
+   * The number of ports that each node needs: one for clients, one for the quorum, and one for
+   * HTTP.
+   */
   private static final int PORTS = 3;
 
   private DevLayout() {}
 
   /**
-   * The nodes of a directory: the existing ones, or new ones.
-   *
-   * @param nodes how many; empty means the existing number, or {@link #DEFAULT_NODES}
-   * @param port of the first new node; the other nodes get the next ports. 0 means any. Empty means
-   *     the usual ports if they are free, else any.
+   * Returns the nodes of the cluster in a directory, and first writes their settings files if the
+   * directory has none.
+   * @param nodes the node count; empty means the existing count, or {@link #DEFAULT_NODES}
+   * @param port the first new node's client port; the other nodes get the next ports. 0 means any
+   * free ports. Empty means the default ports if they are free, else any.
    */
   static List<DevMember> open(Path directory, OptionalInt nodes, OptionalInt port)
       throws IOException {
@@ -67,7 +70,10 @@ final class DevLayout {
     return members;
   }
 
-  /** The port after those of the nodes, if these are in a row. Otherwise 0, which means any. */
+  /**
+   * Returns the port for the dev console: the one after the nodes' ports if those are consecutive,
+   * otherwise 0 for any free port.
+   */
   static int consolePort(List<DevMember> members) {
     int next = members.getLast().http().map(ListenerAddress::port).orElse(0) + 1;
     boolean isInRow = members.getFirst().address().endsWith(":" + (next - PORTS * members.size()));
@@ -118,7 +124,10 @@ final class DevLayout {
     return members(directory, nodes);
   }
 
-  /** Gives the nodes a common folder as their object store, unless their files decide it. */
+  /**
+   * Enables tiered storage in each node's settings file, with a shared folder as the object store.
+   * Files that already enable or disable it are left unchanged.
+   */
   static void addStore(Path directory, List<DevMember> members) throws IOException {
     String enable = "remote.log.storage.system.enable";
     List<String> lines =
@@ -135,7 +144,8 @@ final class DevLayout {
   }
 
   /**
-   * Gives each node the registry's listener, unless its file has one. Returns the changed nodes.
+   * Adds a schema registry listener to each node's settings file that has none, and returns the
+   * nodes as read again from their files.
    */
   static List<DevMember> addSchemaRegistry(
       Path directory, List<DevMember> members, boolean prefersUsualPorts) throws IOException {
@@ -157,7 +167,10 @@ final class DevLayout {
     return members(directory, members.size());
   }
 
-  /** One port for each node. The nodes have not bound theirs yet, so those count as free too. */
+  /**
+   * Returns at least one free port per node, excluding the ports in the nodes' settings files. The
+   * nodes have not bound those yet, so they would appear free.
+   */
   private static List<Integer> freeBeside(List<DevMember> members) throws IOException {
     StringBuilder files = new StringBuilder();
     for (DevMember member : members) {

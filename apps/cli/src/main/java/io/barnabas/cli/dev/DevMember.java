@@ -9,12 +9,11 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * One node of the cluster, as its settings file says.
- *
- * @param log where its log output goes
+ * One node of the dev cluster, as described by its settings file.
+ * @param log the file that receives its log output
  * @param address where clients reach it, as host:port
  * @param http its listener for metrics and the console; empty if its file names none
- * @param schemaRegistry the URL of its registry, likewise
+ * @param schemaRegistry the URL of its schema registry; empty if its file names none
  */
 record DevMember(
     int id,
@@ -27,7 +26,7 @@ record DevMember(
 
   private static final String SCHEME = "://";
 
-  /** The node whose settings are in a file. */
+  /** Reads the settings file of the node with this ID in the cluster's directory. */
   static DevMember of(Path directory, int id) {
     Path settings = settings(directory, id);
     Properties file = PropertiesFile.read(settings);

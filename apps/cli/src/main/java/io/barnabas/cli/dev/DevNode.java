@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The process of one node: the same program on the same JVM with the same options. */
+/**
+ * The child process of one node of {@code barnabas dev}. It runs with the same Java installation,
+ * class path and JVM options as this process.
+ */
 final class DevNode {
   /** The system property that tells a node to stop when its standard input ends. */
   private static final String STOPS_WITH_INPUT = "-Dbarnabas.stops.with.input=true";
@@ -60,8 +63,8 @@ final class DevNode {
   }
 
   /**
-   * Ctrl-C reaches all processes of the terminal. The nodes ignore it, because this process stops
-   * them.
+   * Builds the command line that starts a node. It makes the node ignore SIGINT, because Ctrl-C
+   * reaches all processes of the terminal and this process must stop the nodes in order.
    */
   private static List<String> command(DevMember member) {
     List<String> command = new ArrayList<>(List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\""));
@@ -84,7 +87,7 @@ final class DevNode {
     return process.pid();
   }
 
-  /** Waits for its first line of output; false if it ends without one. */
+  /** Waits until the node prints its "ready" line. Returns false if the process ends first. */
   boolean awaitReady() {
     // The stream stays open: otherwise the node's next output would fail.
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
@@ -121,7 +124,7 @@ final class DevNode {
     return isPaused ? State.PAUSED : readyLine.isPresent() ? State.RUNNING : State.STARTING;
   }
 
-  /** Empty until the node is ready. */
+  /** Returns the cluster ID from the node's "ready" line, or empty if the node is not ready yet. */
   Optional<String> clusterId() {
     return readyLine.map(CLUSTER_ID::matcher).filter(Matcher::find).map(found -> found.group(1));
   }
@@ -148,7 +151,10 @@ final class DevNode {
     isPaused = false;
   }
 
-  /** A paused node can neither stop nor help others to. It is killed if it cannot go on. */
+  /**
+   * Resumes the node if it is paused, or kills it if that fails. A paused node can neither shut
+   * down nor let other nodes shut down cleanly.
+   */
   void wake() {
     try {
       if (state() == State.PAUSED) {
@@ -159,7 +165,10 @@ final class DevNode {
     }
   }
 
-  /** Java can send no other signals than those that end a process. */
+  /**
+   * Sends the named signal to the node with the shell's {@code kill}, because Java itself can send
+   * only the signals that end a process.
+   */
   private void signal(String name) throws IOException {
     ProcessBuilder kill =
         new ProcessBuilder("sh", "-c", "kill -s %s %s".formatted(name, pid()))

@@ -21,14 +21,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas events}. */
 @Command(
     name = "events",
     description = "Show each change of a leader, an ISR, a node or a group, with its cause.")
 public final class EventsCommand extends ClientCommand {
   private static final long PAUSE_MS = 500;
 
-  @Option(names = "--only", paramLabel = "SUBJECT", description = "nodes, partitions or groups.")
+  @Option(names = "--only", paramLabel = "SUBJECT", description = "Only events about nodes, partitions or groups.")
   private @Nullable EventSubject subject;
 
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic's events.")
@@ -52,7 +51,8 @@ public final class EventsCommand extends ClientCommand {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "A time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m before now.")
+      description = "Only events since this time, such as 2026-11-21T13:00:00Z, or 1h30m for"
+ + " that long ago.")
   private @Nullable String since;
 
   @Option(names = "--until", paramLabel = "TIME", description = "Only events before this time.")
@@ -71,10 +71,13 @@ public final class EventsCommand extends ClientCommand {
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Then print new events until Ctrl-C.")
+      description = "Keep printing new events until Ctrl-C.")
   private boolean follows;
 
-  /** A gap is reported when it appears, not at each look. */
+  /**
+   * The gaps in the event history that the last poll found. They are remembered so that {@code
+   * --follow} warns of each gap once, not on every poll.
+   */
   private List<Unknown> reported = List.of();
 
   @Override

@@ -18,11 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas explain}. */
 @Command(
     name = "explain",
     description = {
-      "Say what is wrong, since when, why, and what to do.",
+      "Diagnose problems: what is wrong, since when, why, and what to do.",
       "The exit code is 0 if all is well, 3 if a problem is found, 4 if too much is unknown to"
           + " tell, and 1 if the command fails."
     },
@@ -38,7 +37,10 @@ public final class ExplainCommand extends CommandGroup {
   private static final int UNHEALTHY = 3;
   private static final int CANNOT_TELL = 4;
 
-  /** Prints the explanation of one subject. */
+  /**
+   * The base of the {@code explain} subcommands. It prints the explanation of one cluster, node,
+   * topic, partition, group or client, and turns the verdict into the exit code.
+   */
   abstract static class Subject extends ClientCommand {
     private Verdict verdict = Verdict.CANNOT_TELL;
 
@@ -72,7 +74,7 @@ public final class ExplainCommand extends CommandGroup {
 
   @Command(
       name = "cluster",
-      description = "The problems of nodes, disks, partitions and groups, with their causes.")
+      description = "Explain the problems of all nodes, disks, partitions and groups.")
   static final class OfCluster extends Subject {
     @Option(
         names = "--ignore-clients",
@@ -97,7 +99,8 @@ public final class ExplainCommand extends CommandGroup {
 
   @Command(
       name = "node",
-      description = "Why a node is fenced, what fills its disks, and what loads it.")
+      description = "Explain why a node is fenced, what fills its disks, and what causes its"
+ + " load.")
   static final class OfNode extends Subject {
     @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
     private int node;
@@ -113,8 +116,8 @@ public final class ExplainCommand extends CommandGroup {
   @Command(
       name = "topic",
       description =
-          "Why partitions are offline or under-replicated, why leaders changed, and why old records"
-              + " are still there.")
+          "Explain why a topic's partitions are offline or under-replicated, why"
+ + " leaders changed, and why old records have not been deleted.")
   static final class OfTopic extends Subject {
     @Parameters(paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
@@ -127,7 +130,8 @@ public final class ExplainCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "partition", description = "The same as for a topic, for one partition.")
+  @Command(name = "partition", description = "Explain why a partition is offline or under-replicated, why its leader"
+ + " changed, and why old records have not been deleted.")
   static final class OfPartition extends Subject {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
@@ -145,7 +149,8 @@ public final class ExplainCommand extends CommandGroup {
 
   @Command(
       name = "group",
-      description = "Explain why a group lags, rebalances, gets nothing, or lost its position.")
+      description = "Explain why a group lags, rebalances, receives no records, or lost its"
+ + " position.")
   static final class OfGroup extends Subject {
     @Parameters(paramLabel = "GROUP", description = "The group.")
     private String group = "";

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
-/** An explanation as lines for people. */
+/** Formats the result of {@code barnabas explain} as human-readable lines. */
 public final class ExplanationText {
   private static final String INDENT = "         ";
 
-  /** Always with milliseconds, so that the lines of events align. */
+  /** The format of event times. It always includes milliseconds, so that the lines align. */
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
@@ -28,9 +28,8 @@ public final class ExplanationText {
   private ExplanationText() {}
 
   /**
-   * The lines, not yet escaped for the terminal.
-   *
-   * @param connected adds the options that name the cluster to a suggested command
+   * Formats an explanation as lines of text, which are not yet escaped for the terminal.
+   * @param connected adds the user's connection options to a suggested command
    */
   static List<String> lines(Explanation explanation, UnaryOperator<ShellCommand> connected) {
     List<String> lines = new ArrayList<>(List.of(headline(explanation)));
@@ -62,7 +61,11 @@ public final class ExplanationText {
     return TIME.format(Instant.ofEpochMilli(event.timeMs())) + " " + event.message();
   }
 
-  /** Only the explanation of the cluster has a section for its clients. */
+  /**
+   * Returns the findings for either the clients' section or the main section of the output. Only
+   * the explanation of a whole cluster has a clients' section; otherwise all findings are in the
+   * main section.
+   */
   private static List<Finding> findings(Explanation explanation, boolean ofClients) {
     boolean hasSections = explanation.verdicts().isPresent();
     return explanation.findings().stream()

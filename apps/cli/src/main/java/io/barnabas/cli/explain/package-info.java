@@ -1,5 +1,5 @@
 /**
- * The commands that say why: {@code explain} and {@code events}. Start at {@link
+ * The diagnosis commands {@code explain} and {@code events}. Start at {@link
  * io.barnabas.cli.explain.ExplainCommand}.
  */
 @NullMarked

@@ -37,7 +37,10 @@ final class BatchPrinter {
     this.out = out;
   }
 
-  /** Whether the output is closed. */
+  /**
+   * Returns whether standard output has been closed, such as by {@code head}, so that printing
+   * should stop.
+   */
   boolean isUnread() {
     return isUnread;
   }

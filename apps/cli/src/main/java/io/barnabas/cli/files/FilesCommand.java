@@ -30,7 +30,7 @@ abstract class FilesCommand implements Callable<Integer> {
       arity = "1..*",
       description =
           "Log files, partition directories, or data directories. A data directory"
-              + " stands for all its partitions.")
+ + " includes all its partitions.")
   private List<Path> paths = List.of();
 
   @Option(names = "--json", description = "Print JSON.")
@@ -38,7 +38,7 @@ abstract class FilesCommand implements Callable<Integer> {
 
   private final Disk disk = RealWorld.create().disk();
 
-  /** Carries out the command. Returns whether the files were intact. */
+  /** Runs the command on the given files and directories. Returns false if it found corruption. */
   abstract boolean run(List<Path> named, Output out) throws IOException;
 
   @Override
@@ -73,7 +73,10 @@ abstract class FilesCommand implements Callable<Integer> {
                     + " leader-epoch-checkpoint, partition.metadata."));
   }
 
-  /** The named files and directories. Each data directory is followed by its partitions. */
+  /**
+   * Returns the given paths with each data directory expanded to its partition folders. Throws if a
+   * path is neither a log file nor a directory with log files.
+   */
   final List<Path> expanded(List<Path> named) throws IOException {
     List<Path> all = new ArrayList<>();
     for (Path path : named) {
@@ -148,7 +151,7 @@ abstract class FilesCommand implements Callable<Integer> {
         line);
   }
 
-  /** Empty for a negative number, which stands for an unknown one. */
+  /** Returns the number, or empty if it is negative, which means unknown. */
   static OptionalLong known(long number) {
     return number < 0 ? OptionalLong.empty() : OptionalLong.of(number);
   }

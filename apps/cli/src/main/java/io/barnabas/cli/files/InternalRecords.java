@@ -15,7 +15,7 @@ import java.util.Optional;
 final class InternalRecords {
   private InternalRecords() {}
 
-  /** The record in words, on one line. */
+  /** Formats a decoded record of an internal topic as one human-readable line. */
   static String text(InternalRecord record) {
     String value = record.value().map(InternalRecords::fields).orElse("is gone");
     return "%s of %s: %s".formatted(words(record.kind()), fields(record.key()), value);
@@ -42,7 +42,7 @@ final class InternalRecords {
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
   }
 
-  /** A record for programs. A tombstone has no value. */
+  /** The JSON form of a decoded record of an internal topic. The value is empty for a tombstone. */
   record Decoded(String kind, Object key, Optional<Object> value) {}
 
   static Decoded json(InternalRecord record) {

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas log dump}. */
 @Command(
     name = "dump",
     description = {
-      "Show the batches of a log, and the entries of its other files.",
+      "Show the batches in segment files, and the entries of indexes, snapshots,"
+ + " checkpoints and journals.",
       "Corrupt bytes are marked, and make the exit code 1."
     })
 final class LogDump extends FilesCommand {
@@ -181,7 +181,10 @@ final class LogDump extends FilesCommand {
     }
   }
 
-  /** Prints one entry: its names and values for people, and also its file and kind for programs. */
+  /**
+   * Prints one entry of an index or checkpoint file as names and values. JSON output also includes
+   * the file and the entry's type.
+   */
   @SafeVarargs
   private static void line(
       Path file, Output out, String type, Map.Entry<String, ?>... namesAndValues) {

@@ -28,14 +28,13 @@ import org.apache.kafka.common.record.internal.Record;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas log export}. */
 @Command(
     name = "export",
     description = {
-      "Print the records of a log, such as a set-aside folder, for 'barnabas produce --format"
-          + " json'.",
-      "Markers and aborted transactions are left out. A transaction whose marker is not in the"
-          + " files is exported, with a warning.",
+      "Print the records of a log, such as a set-aside folder, as input for"
+ + " 'barnabas produce --format json'.",
+      "Transaction markers and aborted transactions are left out. A transaction"
+ + " whose marker is not in the files is exported, with a warning.",
       "Corrupt bytes are skipped, named on standard error, and make the exit code 1."
     })
 final class LogExport extends FilesCommand {
@@ -45,7 +44,10 @@ final class LogExport extends FilesCommand {
 
   private static final int RECORDS_PER_FLUSH = 1_000;
 
-  /** As {@code consume --json} prints a record. A renamed folder does not tell the partition. */
+  /**
+   * One exported record, in the JSON format of {@code consume --json}. The topic and partition are
+   * empty if they cannot be derived from the folder's name.
+   */
   private record Line(
       @Json.OmitEmpty Optional<String> topic,
       @Json.OmitEmpty Optional<Integer> partition,
@@ -157,7 +159,10 @@ final class LogExport extends FilesCommand {
     out.warn("Skipped in %s: %s.".formatted(damage.file(), damage.sentence()));
   }
 
-  /** An operator may delete the folder after the export, so an incomplete one must not succeed. */
+  /**
+   * Flushes the output, and throws if that fails. An operator may delete the folder after the
+   * export, so an incomplete export must not report success.
+   */
   private static void flush(Output out) {
     if (!out.flush()) {
       throw new AdminException(

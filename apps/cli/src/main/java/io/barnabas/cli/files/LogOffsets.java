@@ -25,11 +25,11 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas log offsets}. */
 @Command(
     name = "offsets",
     description = {
-      "Show which offsets and times are in which file; or find where an offset or a time is.",
+      "Show the range of offsets and timestamps in each segment, or find the"
+ + " record at an offset or a time.",
       "The exit code is 1 if a file is corrupt."
     })
 final class LogOffsets extends FilesCommand {
@@ -44,7 +44,7 @@ final class LogOffsets extends FilesCommand {
         names = "--offset",
         paramLabel = "N",
         required = true,
-        description = "Find the first record of each partition that has this offset or a later.")
+        description = "Find the first record at or after this offset in each partition.")
     private @Nullable Long offset;
 
     @Option(
@@ -52,11 +52,14 @@ final class LogOffsets extends FilesCommand {
         paramLabel = "TIME",
         required = true,
         description =
-            "Find the first record of each partition that is not older than this, such as"
-                + " 2026-11-21T13:00:00Z or a number of milliseconds since 1970.")
+            "Find the first record at or after this time in each partition. The time is"
+ + " like 2026-11-21T13:00:00Z, or milliseconds since 1970.")
     private @Nullable String time;
 
-    /** Whether a later file in the same directory begins at or before the wanted offset. */
+    /**
+     * Returns whether the given later segment begins at or before the offset being searched for, so
+     * that the segment before it can be skipped.
+     */
     private boolean isBehind(Path later) {
       return offset != null && FileKind.baseOffset(later).orElse(Long.MAX_VALUE) <= offset;
     }

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 
-/** {@code barnabas log verify}. */
 @Command(
     name = "verify",
     description = {
-      "Compare the files with their checksums and with each other, and name the corrupt parts.",
+      "Verify the files' checksums and their consistency with each other, and"
+ + " report the corrupt parts.",
       "The exit code is 0 if nothing is corrupt, else 1."
     })
 final class LogVerify extends FilesCommand {

@@ -15,14 +15,18 @@ import java.util.TreeMap;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 
 /**
- * How the transactions in some segments of one partition have ended, by their markers. Set-aside
- * segments have no transaction index that could tell.
+ * Determines from the transaction markers in some segments of one partition whether each
+ * transactional batch was committed or aborted. It is needed because set-aside segments have no
+ * transaction index.
  */
 final class TransactionOutcomes {
   enum Outcome {
     COMMITTED,
     ABORTED,
-    /** The marker is behind the last segment, or may be among missing or unreadable offsets. */
+    /**
+     * The transaction's marker was not found: it comes after the last segment, or may be among
+     * missing or unreadable offsets.
+     */
     UNKNOWN
   }
 
@@ -52,7 +56,10 @@ final class TransactionOutcomes {
     return outcomes;
   }
 
-  /** The outcome of a transactional batch. A running node may have added it since the reading. */
+  /**
+   * Returns whether a transactional batch was committed or aborted. The outcome is unknown for a
+   * batch that a running node appended after the segments were read.
+   */
   Outcome of(BatchHeader batch) {
     return Optional.ofNullable(changes.get(batch.producerId()))
         .filter(_ -> batch.baseOffset() < endOffset)
@@ -63,7 +70,8 @@ final class TransactionOutcomes {
 
   private void add(BatchReader reader, BatchHeader batch) throws IOException {
     if (batch.baseOffset() != endOffset) {
-      // A marker may be missing here, so the next one may belong to a later transaction.
+      // The gap in the offsets may have contained a marker, so the next marker may belong to a
+      // later transaction.
       endAllAsUnknown();
     }
     endOffset = batch.lastOffset() + 1;

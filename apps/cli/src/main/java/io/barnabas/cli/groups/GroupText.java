@@ -12,7 +12,7 @@ import io.barnabas.reports.groups.LagTrend;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Prints a group for people. */
+/** Prints the description of a group as human-readable text. */
 final class GroupText {
   private GroupText() {}
 
@@ -35,7 +35,8 @@ final class GroupText {
         .filter(trend -> trend.direction() != LagTrend.Direction.STEADY)
         .ifPresent(trend -> out.line(GroupWords.trend(trend)));
     for (TransactionSummary transaction : group.transactions()) {
-      // One of unknown age has no coordinator that responds, and so may not end soon.
+      // A transaction of unknown age counts as long: its coordinator does not respond, so it may
+      // not end soon.
       if (transaction.openForMs().orElse(Long.MAX_VALUE) >= GroupWords.LONG_TRANSACTION_MS) {
         out.line(GroupWords.describeBlockingTransaction(transaction));
       }
@@ -46,7 +47,8 @@ final class GroupText {
           .awaited()
           .ifPresent(awaited -> out.line(GroupWords.describeAwaitedMember(member, awaited)));
     }
-    // Kafka and older releases have nothing more to say, which is no failure.
+    // Kafka and older Barnabas releases do not support the report query, which is not worth a
+    // warning.
     group.missing().stream()
         .filter(node -> node.reason() != MissingNode.Reason.TOO_OLD)
         .forEach(node -> out.line(node.message()));

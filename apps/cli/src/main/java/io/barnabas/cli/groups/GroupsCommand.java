@@ -39,7 +39,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas groups}. */
 @Command(
     name = "groups",
     description = "List, describe, reset, configure and delete consumer and share groups.",
@@ -104,7 +103,10 @@ public final class GroupsCommand extends CommandGroup {
       out.show(rows, table, "There are no such groups.");
     }
 
-    /** The cause in words, such as {@code Partition stuck}. */
+    /**
+     * Returns the text for the PROBLEM column: the cause of the group's worst finding, such as
+     * {@code Partition stuck}, or a dash if it is healthy.
+     */
     private static String problem(GroupHealth health) {
       return health
           .finding()
@@ -113,7 +115,10 @@ public final class GroupsCommand extends CommandGroup {
           .orElse(health.verdict() == Verdict.WELL ? "-" : "Cannot tell");
     }
 
-    /** The constants of an enumeration that the user named, in upper or lower case. */
+    /**
+     * Parses the user's texts as enum constants, ignoring case, and throws if one is not among the
+     * allowed constants.
+     */
     static <E extends Enum<E>> Set<E> chosen(String what, List<String> texts, Set<E> all) {
       return texts.stream().map(text -> chosen(what, text, all)).collect(Collectors.toSet());
     }
@@ -166,9 +171,10 @@ public final class GroupsCommand extends CommandGroup {
   @Command(
       name = "reset",
       description = {
-        "Show new offsets for a group; --execute commits them.",
+        "Preview a reset of a group's offsets; --execute commits the new offsets.",
         "The group must have no members. A missing group is created.",
-        "An offset outside the log becomes the start or the end of the log."
+        "An offset outside the log is clamped to the log start offset or the log"
+ + " end offset."
       })
   static final class Reset extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "GROUP", description = "The group.")
@@ -187,9 +193,9 @@ public final class GroupsCommand extends CommandGroup {
         names = "--to",
         paramLabel = "WHERE",
         description = {
-          "Where to: beginning, end, an offset, -N for the last N records of each partition, a time"
-              + " such as 2026-11-21T13:00:00Z,",
-          "or a duration such as 1h30m or 7d for the records that have come since then."
+          "The new position: beginning, end, an offset, -N for the last N records of"
+ + " each partition, a time such as 2026-11-21T13:00:00Z,",
+          "or a duration such as 1h30m or 7d for that long ago."
         })
     private @Nullable String where;
 

@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas groups config}. */
 @Command(
     name = "config",
     description = "Show and change the settings of a group.",
@@ -32,7 +31,7 @@ final class GroupsConfig extends CommandGroup {
         description = "Only these settings. Default: all.")
     private List<String> wanted = new ArrayList<>();
 
-    @Option(names = "--own", description = "Only the group's own settings.")
+    @Option(names = "--own", description = "Only the settings that are overridden for this group.")
     private boolean own;
 
     @Override
@@ -41,7 +40,7 @@ final class GroupsConfig extends CommandGroup {
     }
   }
 
-  @Command(name = "set", description = "Give a group settings of its own.")
+  @Command(name = "set", description = "Override settings for a group.")
   static final class Set extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "GROUP", description = "The group.")
     private String group = "";
@@ -61,7 +60,7 @@ final class GroupsConfig extends CommandGroup {
 
   @Command(
       name = "unset",
-      description = "Remove a group's own settings, so that the defaults apply.")
+      description = "Remove a group's overrides, so that the defaults apply.")
   static final class Unset extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "GROUP", description = "The group.")
     private String group = "";

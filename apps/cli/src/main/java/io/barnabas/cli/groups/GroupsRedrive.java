@@ -22,17 +22,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas groups redrive}. */
 @Command(
     name = "redrive",
     description = {
-      "Count the dead letters of a share group; --execute sends them back.",
+      "Count the dead letters of a share group; --execute sends the records back"
+ + " to their source topics.",
       "Each record is appended to its source partition again, so all groups of the topic get it.",
       "The share group GROUP.redrive keeps the progress: the next run sends only newer dead"
           + " letters."
     })
 final class GroupsRedrive extends ClientCommand {
-  /** The topics decide how large a record may be. It may have fitted only in compressed form. */
+  /**
+   * The settings of the producer that resends dead letters. Its size limits are high so that only
+   * the topics' limits apply, and it compresses because a record may have fitted only in compressed
+   * form.
+   */
   private static final Map<String, String> PRODUCER_SETTINGS =
       Map.of(
           "acks", "all",
@@ -82,7 +86,11 @@ final class GroupsRedrive extends ClientCommand {
     }
   }
 
-  /** After a preview, a skip would also pass over the earlier dead letters. */
+  /**
+   * Returns the error message for a dead letter at which the redrive stopped. The command to skip
+   * it is suggested only with {@code --execute}, because after a preview it would also skip the
+   * earlier, unsent dead letters.
+   */
   private String stop(ClientFactory cluster, Redrive redrive, Redrive.Unsent at) {
     return "The redrive of %s stops at offset %s. %s%s"
         .formatted(

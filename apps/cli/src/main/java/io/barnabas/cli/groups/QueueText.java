@@ -7,7 +7,7 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.reports.queues.QueuePartition;
 
-/** Prints the records of a share group for people. */
+/** Prints the delivery state of a share group's partitions as human-readable text. */
 final class QueueText {
   private QueueText() {}
 

@@ -16,7 +16,10 @@ import org.slf4j.event.Level;
 
 /** Writes log events as JSON objects in UTF-8, one per line. Thread-safe. */
 public final class JsonLog implements LogOutput {
-  /** The keys of an object. Programs read them, so they must keep their names. */
+  /**
+   * One log event as a JSON object. Programs parse the component names as keys, so they must not be
+   * renamed.
+   */
   public record Line(
       String timestamp,
       Level level,
@@ -59,7 +62,10 @@ public final class JsonLog implements LogOutput {
     return new PrintStream(new Lines(level, logger), false, UTF_8);
   }
 
-  /** Collects bytes until a line ends. The enclosing PrintStream lets in one thread at a time. */
+  /**
+   * An output stream that buffers bytes and logs each complete line as an event. It needs no lock,
+   * because the enclosing PrintStream serializes writes.
+   */
   private final class Lines extends OutputStream {
     private static final int MAX_LINE_BYTES = 4 * NodeLogger.MAX_MESSAGE_LENGTH;
 

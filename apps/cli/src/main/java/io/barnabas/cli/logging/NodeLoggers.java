@@ -23,13 +23,12 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
   private final Mutex changing = new Mutex();
   private volatile LogOutput output = SimpleLoggers::write;
 
-  /** The levels of the loggers that have their own. Under the lock. */
+  /** The explicitly set levels, by logger name. Guarded by {@code changing}. */
   private final Map<String, String> own = new TreeMap<>();
 
   /**
-   * Begins with these levels.
-   *
-   * @param levels by the name of a logger, {@link #ROOT} for the root
+   * Creates the logger factory.
+   * @param levels the initial levels by logger name, with {@link #ROOT} for the root logger
    */
   NodeLoggers(Map<String, String> levels) {
     own.put(ROOT, DEFAULT_LEVEL);
@@ -78,7 +77,7 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     try {
       own.keySet().forEach(name -> levels.put(name, inEffect(name)));
       for (String logger : loggers.keySet()) {
-        // A package stands for all loggers in it.
+        // List the logger's packages too, because a package's level applies to all loggers in it.
         for (String name = logger; !name.isEmpty(); name = parent(name)) {
           levels.put(name, inEffect(name));
         }

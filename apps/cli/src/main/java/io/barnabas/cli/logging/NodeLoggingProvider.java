@@ -24,7 +24,10 @@ public final class NodeLoggingProvider implements SLF4JServiceProvider {
   private final IMarkerFactory markers = new BasicMarkerFactory();
   private final MDCAdapter context = new NOPMDCAdapter();
 
-  /** Takes over the levels, so that slf4j-simple writes every message that it gets. */
+  /**
+   * Moves the log levels from slf4j-simple's system properties into {@link NodeLoggers}, and sets
+   * slf4j-simple to trace, so that it writes every message that it gets.
+   */
   public NodeLoggingProvider() {
     Map<String, String> levels = new TreeMap<>();
     for (String name : System.getProperties().stringPropertyNames()) {

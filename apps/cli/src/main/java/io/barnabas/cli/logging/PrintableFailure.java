@@ -5,7 +5,7 @@ import java.util.IdentityHashMap;
 
 /** A copy of an exception for the log: the same stack traces, with each message on one line. */
 final class PrintableFailure extends Exception {
-  /** What the original's {@code toString} said, with its class. */
+  /** The escaped {@code toString} of the original exception, which includes its class name. */
   private final String heading;
 
   private PrintableFailure(String heading) {

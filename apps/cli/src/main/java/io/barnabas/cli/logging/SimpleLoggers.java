@@ -7,8 +7,8 @@ import org.slf4j.event.Level;
 import org.slf4j.simple.SimpleLoggerFactory;
 
 /**
- * The loggers of slf4j-simple, which write the lines. Its format of dates reads all locales of the
- * JDK, which takes a tenth of a start. So it is set up only for the first line. Thread-safe.
+ * Writes text log lines through slf4j-simple, which is initialized lazily. Its date format loads
+ * all locales of the JDK, which takes a tenth of a node's startup time. Thread-safe.
  */
 final class SimpleLoggers {
   private static final class Loaded {
@@ -17,12 +17,14 @@ final class SimpleLoggers {
 
   private SimpleLoggers() {}
 
-  /** The logger of this name. It writes every message that it gets. */
+  /**
+   * Returns slf4j-simple's logger of this name, which writes every message regardless of its level.
+   */
   private static Logger of(String name) {
     return Loaded.LOGGERS.getLogger(name);
   }
 
-  /** The {@link LogOutput} for lines of text. */
+  /** Writes one log event as a line of text. This is the default {@link LogOutput}. */
   static void write(Level level, String logger, String message, Optional<Throwable> cause) {
     of(logger).atLevel(level).setCause(cause.orElse(null)).log(message);
   }

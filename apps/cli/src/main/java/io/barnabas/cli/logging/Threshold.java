@@ -3,7 +3,7 @@ package io.barnabas.cli.logging;
 import java.util.Locale;
 import org.slf4j.event.Level;
 
-/** How important a message must be to be written. */
+/** The minimum level that a message needs in order to be logged. */
 enum Threshold {
   TRACE(Level.TRACE.toInt()),
   DEBUG(Level.DEBUG.toInt()),
@@ -18,7 +18,7 @@ enum Threshold {
     this.least = least;
   }
 
-  /** The threshold of a level. No message is more important than an error. */
+  /** Parses a level name, ignoring case. FATAL is treated as ERROR, and an unknown name as INFO. */
   static Threshold of(String level) {
     return switch (level.toUpperCase(Locale.ROOT)) {
       case "TRACE" -> TRACE;

@@ -14,11 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas mirror check}. */
 @Command(
     name = "check",
     description = {
-      "Say what a mirror would leave out, and how long the copy would take. Changes nothing.",
+      "Show what a mirror would not copy, and estimate how long the copy would"
+ + " take. Changes nothing.",
       "The exit code is 3 if topics cannot be copied."
     })
 final class CheckCommand extends ClientCommand.WithAdmin {

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas mirror}, and its subcommands that define mirrors. */
 @Command(
     name = "mirror",
-    description = "Copy topics from Kafka or Barnabas with their offsets, and switch over.",
+    description = "Copy topics from Kafka or Barnabas with their offsets, and fail over to"
+ + " the copies.",
     subcommands = {
       CheckCommand.class,
       MirrorCommand.Create.class,
@@ -48,14 +49,16 @@ public final class MirrorCommand extends CommandGroup {
   static final int PROBLEM = 3;
 
   static final String TOPICS =
-      "The topics, by their whole names. Default: all but the internal ones.";
-  static final String THROTTLE = "What each node may fetch per second, such as 20MiB, or none.";
+      "A regular expression that must match the whole topic name. Default: all"
+ + " topics except internal ones.";
+  static final String THROTTLE = "The most that each node may fetch per second, such as 20MiB, or none for"
+ + " no limit.";
 
   static long bytesPerSecond(String rate) {
     return rate.equals("none") ? 0 : Sizes.parseRate(rate);
   }
 
-  /** A command about one mirror. */
+  /** The base of the subcommands that take the name of one mirror as their argument. */
   abstract static class Named extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The mirror.")
     private String name = "";
@@ -72,7 +75,8 @@ public final class MirrorCommand extends CommandGroup {
 
   @Command(
       name = "create",
-      description = "Begin to copy topics, their settings, groups' offsets, ACLs and quotas.")
+      description = "Create a mirror, which copies topics, their settings, group offsets, ACLs"
+ + " and quotas.")
   static final class Create extends Named {
     @Mixin private SourceOptions from = new SourceOptions();
 
@@ -139,7 +143,7 @@ public final class MirrorCommand extends CommandGroup {
     @Option(
         names = "--topics",
         paramLabel = "REGEX",
-        description = "The topics to take from now on.")
+        description = "A new regular expression that selects the topics to copy from now on.")
     private @Nullable String topics;
 
     @Option(names = "--throttle", paramLabel = "RATE", description = THROTTLE)
@@ -173,7 +177,8 @@ public final class MirrorCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "resume", description = "Copy again, after a pause or an invalid batch.")
+  @Command(name = "resume", description = "Resume copying after a pause, or after the mirror stopped at an invalid"
+ + " batch.")
   static final class Resume extends Named {
     @Override
     void run(String mirror, ClientFactory cluster, Reports reports, Output out) {

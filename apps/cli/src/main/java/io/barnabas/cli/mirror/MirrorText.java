@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What several commands print about mirrors. */
+/** Formats the states of mirrors and what they do not copy, for the {@code mirror} subcommands. */
 final class MirrorText {
   private MirrorText() {}
 
@@ -37,7 +37,10 @@ final class MirrorText {
     return view.isPaused() ? "paused" : "copying";
   }
 
-  /** Subjects with the same reason share a line. */
+  /**
+   * Prints what a mirror does not copy, with one line for all items that are left out for the same
+   * reason.
+   */
   static void printLeftOut(List<Note> notes, Output out) {
     Map<String, List<String>> subjects = new LinkedHashMap<>();
     notes.forEach(

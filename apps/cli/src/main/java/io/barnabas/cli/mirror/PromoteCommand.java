@@ -22,7 +22,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas mirror promote}. */
 @Command(
     name = "promote",
     description = {
@@ -35,7 +34,8 @@ final class PromoteCommand extends MirrorCommand.Named {
 
   @Option(
       names = "--force",
-      description = "For a lost source: give up what is not copied, and abort open transactions.")
+      description = "Promote even though the source is lost: abandon the records that are not"
+ + " copied yet, and abort open transactions.")
   private boolean isForced;
 
   @Option(
@@ -45,29 +45,32 @@ final class PromoteCommand extends MirrorCommand.Named {
 
   @Option(
       names = "--ignore-missed-tombstones",
-      description = "After a clean verify: do not wait for topics that may keep deleted keys.")
+      description = "Do not wait for compacted topics whose tombstones the mirror may have"
+ + " missed. Use this after 'barnabas mirror verify' has found no difference.")
   private boolean ignoresMissedTombstones;
 
   @Option(
       names = "--restore-offsets",
-      description = "Give the source's offsets also to the groups that have committed here.")
+      description = "Also apply the source's offsets to groups that have already committed"
+ + " offsets on this cluster.")
   private boolean restoresOffsets;
 
   @Option(
       names = "--keep-offsets",
-      description = "With --force: do not move groups back to where the topics are complete.")
+      description = "With --force: do not rewind groups to the time up to which all topics are"
+ + " completely copied.")
   private boolean keepsOffsets;
 
-  @Option(names = "--execute", description = "Do it, and wait until the topics are writable.")
+  @Option(names = "--execute", description = "Promote the topics, and wait until they are writable.")
   private boolean executes;
 
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
-      description = "How long to wait; default: 5m. The promotion goes on without this command.")
+      description = "How long to wait; default: 5m. The promotion continues after a timeout.")
   private String timeout = "5m";
 
-  @Option(names = "--cancel", description = "Call off all waiting promotions that are not forced.")
+  @Option(names = "--cancel", description = "Cancel all pending promotions that are not forced.")
   private boolean cancels;
 
   @Override
@@ -102,8 +105,9 @@ final class PromoteCommand extends MirrorCommand.Named {
   }
 
   /**
-   * The promotion may follow a disaster. So it goes on if the registry does not respond, and only
-   * the preview waits until all schemas are parsed.
+   * Warns of records in the mirrored {@code _schemas} topic that the schema registry cannot serve.
+   * A promotion may be a disaster recovery, so an unresponsive registry causes only a warning, and
+   * only the preview waits until all schemas are parsed.
    */
   private void warnOfUnsupportedSchemas(Reports reports, Output out) {
     Subjects registry = new Subjects(reports);
@@ -133,7 +137,8 @@ final class PromoteCommand extends MirrorCommand.Named {
     }
     Promotion result = executes ? plan.execute(reports, options(), limit, out::progress) : plan;
     if (!out.isJson()) {
-      // The last copy of offsets and settings may have found more.
+      // The promotion's final copy of offsets and settings may have left out more than the plan
+      // showed.
       MirrorText.printLeftOut(
           result.leftOut().stream()
               .filter(it -> plan.topics().isEmpty() || !plan.leftOut().contains(it))

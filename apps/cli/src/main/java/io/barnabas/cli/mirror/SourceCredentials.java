@@ -47,9 +47,9 @@ final class SourceCredentials {
   }
 
   /**
-   * Reads the stores.
-   *
-   * @throws AdminException if a mirror cannot use the settings; it quotes no secret
+   * Returns the client settings that the nodes need for the mirror, with the contents of key stores
+   * and trust stores as PEM text.
+   * @throws AdminException if a mirror cannot use the settings; the message quotes no secret
    */
   Map<String, String> forNodes(Consumer<String> warnings) {
     copy(PROTOCOL, "client.id", "request.timeout.ms");

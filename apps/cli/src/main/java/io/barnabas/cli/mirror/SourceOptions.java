@@ -21,16 +21,21 @@ final class SourceOptions {
       names = "--from",
       paramLabel = "HOST:PORT",
       description =
-          "The source's bootstrap servers. Without --from-config, verify takes the" + " mirror's.")
+          "The source cluster's bootstrap servers. For verify without --from-config,"
+ + " the default is the mirror's source.")
   private @Nullable String servers;
 
   @Option(
       names = "--from-config",
       paramLabel = "FILE",
-      description = "The client settings for the source, written as for --client-config.")
+      description = "A file with client settings for the source, in the format of"
+ + " --client-config.")
   private @Nullable Path file;
 
-  /** A source, for this command and for the nodes. */
+  /**
+   * A mirror's source cluster in two forms: a client factory for this command, and the connection
+   * settings that are sent to the nodes.
+   */
   record Reached(ClientFactory clients, MirrorSource forNodes) {}
 
   boolean isGiven() {
@@ -38,10 +43,10 @@ final class SourceOptions {
   }
 
   /**
-   * Connects and authenticates once, so that a mistake is known to be about the source.
-   *
-   * @param otherwise the servers of an existing mirror. Another user may have chosen them, so they
-   *     get no credentials
+   * Connects and authenticates to the source cluster once, so that a failure can be reported as the
+   * source's.
+   * @param otherwise the servers of an existing mirror, used if {@code --from} is missing. Another
+   * user may have chosen them, so they are never combined with {@code --from-config}'s credentials
    */
   Reached reach(Optional<String> otherwise, Output out) {
     Reached source = read(otherwise, out);
@@ -50,8 +55,9 @@ final class SourceOptions {
   }
 
   /**
-   * The source for a mirror's definition. It is reached and checked first, unless only the nodes
-   * can resolve the references in its credentials.
+   * Returns the source's connection settings for a mirror's definition. It first connects to the
+   * source and runs the check, unless the credentials contain references that only the nodes can
+   * resolve.
    */
   MirrorSource define(Output out, Consumer<ClientFactory> check) {
     Reached source = read(Optional.empty(), out);
@@ -81,7 +87,10 @@ final class SourceOptions {
     }
   }
 
-  /** The clients' advice names the options for the target. */
+  /**
+   * Rewrites a connection error so that it names the source's options ({@code --from}, {@code
+   * --from-config}) instead of the target's.
+   */
   private static String withTheseOptions(String sentence) {
     return sentence
         .replace("Start one with 'barnabas start', or say", "Say")

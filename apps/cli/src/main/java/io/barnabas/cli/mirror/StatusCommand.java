@@ -19,7 +19,6 @@ import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code barnabas mirror status}. */
 @Command(
     name = "status",
     description = {

@@ -12,16 +12,21 @@ import java.util.Set;
 import picocli.CommandLine.Option;
 
 /**
- * The question before a command destroys records. Only a person at a terminal is asked: a script
- * that was started there inherits the terminal, and must not stop.
+ * The confirmation prompt before a command destroys records, and the {@code --yes} option that
+ * skips it. Only a person at a terminal is asked: a script that was started there inherits the
+ * terminal, and must not block.
  */
 public final class Confirmation {
   @Option(
       names = {"-y", "--yes"},
-      description = "At a terminal: do not ask before records are lost.")
+      description = "Do not ask for confirmation before records are lost. The question is asked"
+ + " only at a terminal.")
   private boolean yes;
 
-  /** Whether the command must show what is lost, and {@link #ask}. */
+  /**
+   * Returns whether the command must ask for confirmation: it runs interactively at a terminal,
+   * without {@code --yes} or {@code --json}.
+   */
   public boolean isNeeded(Output out) {
     return !yes
         && !out.isJson()
@@ -34,10 +39,9 @@ public final class Confirmation {
   }
 
   /**
-   * Shows the losses, and returns if the person agrees or there are none. Only if {@link
-   * #isNeeded}.
-   *
-   * @throws AdminException for any other answer
+   * Prints what would be lost and asks for confirmation, unless the list is empty. Call it only if
+   * {@link #isNeeded} is true.
+   * @throws AdminException if the user does not answer yes
    */
   public void ask(Output out, List<String> losses) {
     if (losses.isEmpty()) {
@@ -51,7 +55,10 @@ public final class Confirmation {
     }
   }
 
-  /** Asks if that is needed, for a command whose loss cannot be counted before. */
+  /**
+   * Asks for confirmation with a fixed warning if the command runs interactively. It is for
+   * commands that cannot count the lost records in advance.
+   */
   public void askIfNeeded(Output out, String loss) {
     if (isNeeded(out)) {
       ask(out, List.of(loss));

@@ -13,7 +13,7 @@ public final class ThrottleOption {
           "The replication throttle of each broker, per second, such as 20MiB. Default: no limit.")
   private @Nullable String rate;
 
-  /** The limit for each node; 0 for none. */
+  /** Returns the replication throttle for each broker in bytes per second, or 0 for no limit. */
   public long bytesPerSecond() {
     return rate == null ? 0 : Sizes.parseRate(rate);
   }

@@ -20,13 +20,13 @@ public final class WatchOption {
       names = "--interval",
       paramLabel = "SECONDS",
       defaultValue = "2",
-      description = "With --watch, how often; default: 2.")
+      description = "With --watch, the seconds between refreshes; default: 2.")
   private int seconds;
 
   /**
-   * Shows a view once, or repeats it until the process ends or the output is closed. After the
-   * first view, a failure is printed in place of the view and does not end the command: nodes go
-   * and come back.
+   * Prints a view once, or with {@code --watch} repeatedly until the process ends or the output is
+   * closed. After the first view, an error is printed in place of the view and does not end the
+   * command, because nodes may be down only briefly.
    */
   public void run(Output out, Runnable view) {
     if (seconds < 1) {

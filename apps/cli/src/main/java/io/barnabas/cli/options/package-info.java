@@ -1,6 +1,6 @@
 /**
- * The options that commands of several subjects share, command groups, and properties files. Start
- * at {@link io.barnabas.cli.options.CommandGroup}.
+ * Options that several commands share, the base class of command groups, and the reader of
+ * properties files. Start at {@link io.barnabas.cli.options.CommandGroup}.
  */
 @NullMarked
 package io.barnabas.cli.options;

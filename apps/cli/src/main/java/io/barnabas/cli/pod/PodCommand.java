@@ -56,7 +56,10 @@ public final class PodCommand extends CommandGroup {
       return NOT_COVERED;
     }
 
-    /** The first certificate of a chain is the server's own. */
+    /**
+     * Reads the host names of the first certificate on standard input, which in a chain is the
+     * server's own.
+     */
     private static CertificateNames read() {
       try {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");

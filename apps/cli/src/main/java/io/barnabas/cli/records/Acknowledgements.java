@@ -11,8 +11,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcomes of a producer's records. The producer's thread reports them, and another thread
- * reads them.
+ * Tracks which input lines of {@code barnabas produce} were acknowledged or failed, and their
+ * offsets. The producer's thread records the outcomes, and another thread reads them.
  */
 final class Acknowledgements {
   /** The offsets that the records got in one partition. */
@@ -39,9 +39,8 @@ final class Acknowledgements {
   private volatile @Nullable Failure failure;
 
   /**
-   * Begins without records.
-   *
-   * @param outcome the word for an acknowledged line, such as "written"
+   * Creates an empty tracker.
+   * @param outcome the word that messages use for an acknowledged line, such as "written"
    */
   Acknowledgements(String outcome) {
     this.outcome = outcome;
@@ -83,7 +82,8 @@ final class Acknowledgements {
   }
 
   /**
-   * Whether the record was certainly not written. After other errors only the response may be lost.
+   * Returns whether the error proves that the record was not written. After other errors, the
+   * record may have been written and only the response lost.
    */
   private static boolean isRefusal(Exception reason) {
     return reason instanceof ApiException && !(reason instanceof RetriableException);
@@ -94,7 +94,10 @@ final class Acknowledgements {
     return Optional.ofNullable(failure);
   }
 
-  /** Says which lines need not be written again. Valid once no record is under way. */
+  /**
+   * Returns a sentence that says which input lines were written and which may have been. Call it
+   * only when no record is in flight.
+   */
   String sentence() {
     lock.lock();
     try {
@@ -116,7 +119,10 @@ final class Acknowledgements {
     return List.copyOf(ranges.values());
   }
 
-  /** The partitions and offsets of the records, if the text is short. */
+  /**
+   * Returns a suffix for the summary line: the partition and offset range if only one partition was
+   * written, otherwise the number of partitions.
+   */
   @Override
   public String toString() {
     if (ranges.size() != 1) {

@@ -37,11 +37,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas consume}. */
 @Command(
     name = "consume",
     description = {
-      "Print the records of a topic, one in each line, and stop at the end.",
+      "Print the records of a topic, one per line, and stop at the end.",
       "Without --group the command commits no offsets and affects no other consumer.",
       "With --key, --header, --contains, --field or --until it says on standard error how much"
           + " it has scanned."
@@ -71,8 +70,8 @@ public final class ConsumeCommand extends ClientCommand {
   @Option(
       names = "--share",
       description = {
-        "The group is a share group: acknowledge each printed record, and stop when the group has"
-            + " finished the records that the topic has now."
+        "Treat --group as a share group: acknowledge each printed record, and stop"
+ + " when the group has processed all records that the topic has now."
       })
   private boolean share;
 
@@ -81,8 +80,8 @@ public final class ConsumeCommand extends ClientCommand {
       paramLabel = "HOW",
       description = {
         "With --share: accept, release or reject the records. Default: accept.",
-        "A release uses one of a record's deliveries, so the command stops after the first fetch"
-            + " with records."
+        "A release uses up one of a record's delivery attempts, so with release the"
+ + " command stops after the first fetch that returns records."
       })
   private QueueWorker.@Nullable Ack ack;
 
@@ -91,8 +90,8 @@ public final class ConsumeCommand extends ClientCommand {
       paramLabel = "WHERE",
       description = {
         "Where to begin: beginning, end, an offset, -N for the last N records of each partition,",
-        "a time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m or 7d for the records"
-            + " that have come since then. Default: beginning."
+        "a time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m or 7d for"
+ + " that long ago. Default: beginning."
       })
   private @Nullable String from;
 
@@ -246,7 +245,10 @@ public final class ConsumeCommand extends ClientCommand {
     return settings;
   }
 
-  /** A group begins at its committed offsets. The start applies only to partitions without one. */
+  /**
+   * Returns the consumer settings for reading in a group. The start position becomes {@code
+   * auto.offset.reset}, so it applies only to partitions without a committed offset.
+   */
   private Map<String, String> groupSettings(String name, LogPosition start) {
     String otherwise =
         switch (start) {
@@ -263,15 +265,18 @@ public final class ConsumeCommand extends ClientCommand {
     return Map.of("group.id", name, "auto.offset.reset", otherwise);
   }
 
-  /** Keeps the ends of the partitions that the group has given to this member. */
+  /**
+   * A rebalance listener that maintains the offset at which to stop reading, for each partition
+   * assigned to this consumer.
+   */
   private record AssignedEnds(
       Consumer<byte[], byte[]> consumer, LogPosition stop, Map<TopicPartition, Long> ends)
       implements ConsumerRebalanceListener {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> given) {
       ends.putAll(offsets(consumer, stop, consumer.endOffsets(given)));
-      // Commits the starts. Otherwise a group that begins at the end would begin at the new end
-      // next time, and miss the records in between.
+      // Commit the starting positions. Otherwise a group that begins at the log end would begin at
+      // the new log end next time, and miss the records in between.
       Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
       given.forEach(id -> starts.put(id, new OffsetAndMetadata(consumer.position(id))));
       consumer.commitSync(starts);
@@ -301,7 +306,8 @@ public final class ConsumeCommand extends ClientCommand {
   private static void seek(
       Consumer<byte[], byte[]> consumer, LogPosition from, Map<TopicPartition, Long> ends) {
     if (from instanceof LogPosition.Beginning) {
-      // Asks at the first fetch, so that retention has less time to delete that offset.
+      // This looks the offset up only at the first fetch, so that retention has less time to delete
+      // it.
       consumer.seekToBeginning(ends.keySet());
       return;
     }
@@ -319,7 +325,10 @@ public final class ConsumeCommand extends ClientCommand {
     offsets.forEach(consumer::seek);
   }
 
-  /** The offset of a position in each partition, between its first offset and its end. */
+  /**
+   * Resolves a position to an offset in each partition, clamped between the log start offset and
+   * the given end offset.
+   */
   private static Map<TopicPartition, Long> offsets(
       Consumer<byte[], byte[]> consumer, LogPosition where, Map<TopicPartition, Long> ends) {
     if (where instanceof LogPosition.End) {

@@ -11,16 +11,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that make keys and values readable. */
+/**
+ * The options of {@code barnabas consume} that choose how keys and values are decoded, such as with
+ * the schema registry.
+ */
 final class DecodeOptions {
-  /** Lets the JSON of one record have 32 million characters. */
+  /**
+   * The memory budget for decoding. It allows the JSON of one record to have 32 million characters.
+   */
   private static final long MEMORY_BYTES = 256 << 20;
 
   @Option(
       names = {"-d", "--decode"},
       description =
-          "Print and search Avro, Protobuf and JSON Schema keys and values as JSON, by the"
-              + " cluster's schema registry.")
+          "Decode Avro, Protobuf and JSON Schema keys and values with the cluster's"
+ + " schema registry, and print and search them as JSON.")
   private boolean decodes;
 
   @Option(
@@ -30,15 +35,16 @@ final class DecodeOptions {
           "How to read keys: ${COMPLETION-CANDIDATES}. Default: schema with --decode, else bytes.")
   private @Nullable FieldFormat keyFormat;
 
-  @Option(names = "--value-format", paramLabel = "FORMAT", description = "The same for values.")
+  @Option(names = "--value-format", paramLabel = "FORMAT", description = "How to read values, with the same formats and default as --key-format.")
   private @Nullable FieldFormat valueFormat;
 
   @Option(
       names = "--context",
       paramLabel = "CONTEXT",
       description =
-          "The registry's context that has the records' schema IDs, such as .eu. Default: the one"
-              + " in which TOPIC-key or TOPIC-value has the ID.")
+          "The schema registry context in which to look up the records' schema IDs,"
+ + " such as .eu. Default: the context in which TOPIC-key or TOPIC-value has"
+ + " the ID.")
   private @Nullable String context;
 
   boolean choosesValueFormat() {

@@ -8,7 +8,9 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Says on standard error why records stay bytes, once for each reason. Not thread-safe. */
+/**
+ * Warns on standard error when records cannot be decoded, once for each reason. Not thread-safe.
+ */
 final class DecodeWarnings {
   private static final int MAX_REASONS = 20;
 
@@ -17,13 +19,19 @@ final class DecodeWarnings {
   private boolean mayHint;
   private long records;
 
-  /** The hint is for a person at a terminal that has not asked for a format. */
+  /**
+   * Creates the warnings. The hint to use {@code --decode} is enabled only at a terminal, and only
+   * if the user has not chosen a value format.
+   */
   DecodeWarnings(Output out, boolean hasFormat) {
     this.out = out;
     mayHint = !hasFormat && out.isTerminal();
   }
 
-  /** Is called when a record has been searched, and printed if it matches. */
+  /**
+   * Warns if this record could not be decoded for a new reason, and suggests {@code --decode} once
+   * if it seems to have a schema ID. It is called for each scanned record.
+   */
   void note(ReadableRecord record) {
     if (mayHint && FieldDecoder.hasSchemaId(record.raw())) {
       mayHint = false;

@@ -21,8 +21,8 @@ final class EncodeOptions {
   @Option(
       names = {"-e", "--encode"},
       description =
-          "Encode each value from JSON, by the latest schema of the subject TOPIC-value. The same"
-              + " as --value-format schema.")
+          "Encode each value from JSON with the latest schema of the subject"
+ + " TOPIC-value. The same as --value-format schema.")
   private boolean encodes;
 
   @Option(
@@ -34,13 +34,13 @@ final class EncodeOptions {
   @Option(
       names = "--value-subject",
       paramLabel = "SUBJECT",
-      description = "Encode values by this subject's schema.")
+      description = "Encode values with this subject's schema.")
   private @Nullable String valueSubject;
 
   @Option(
       names = "--value-version",
       paramLabel = "N",
-      description = "Encode values by this version. Default: the latest.")
+      description = "Encode values with this version of the schema. Default: the latest.")
   private @Nullable Integer valueVersion;
 
   @Option(
@@ -55,18 +55,19 @@ final class EncodeOptions {
       description = "How to write keys. For schema, the default subject is TOPIC-key.")
   private @Nullable FieldFormat keyFormat;
 
-  @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "As for values.")
+  @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "Encode keys with this subject's schema.")
   private @Nullable String keySubject;
 
-  @Option(names = "--key-version", paramLabel = "N", description = "As for values.")
+  @Option(names = "--key-version", paramLabel = "N", description = "Encode keys with this version of the schema. Default: the latest.")
   private @Nullable Integer keyVersion;
 
-  @Option(names = "--key-message", paramLabel = "TYPE", description = "As for values.")
+  @Option(names = "--key-message", paramLabel = "TYPE", description = "Encode keys as this Protobuf message. Default: the schema's first.")
   private @Nullable String keyMessage;
 
   @Option(
       names = "--ignore-rules",
-      description = "Encode by a schema whose rules would change the records, as by encryption.")
+      description = "Encode even if the schema has rules that would change the records, such as"
+ + " encryption. The rules are not applied.")
   private boolean ignoresRules;
 
   /** Encodes the keys and values of lines. Null stays null. */
@@ -100,7 +101,10 @@ final class EncodeOptions {
     }
   }
 
-  /** Reads the schemas, so that a missing one fails before a line is written. */
+  /**
+   * Creates the encoders for keys and values. It fetches their schemas at once, so that a missing
+   * schema fails the command before any line is produced.
+   */
   Encoders encoders(ClientFactory cluster, String topic, boolean hasKeys) {
     if (encodes && valueFormat != null && valueFormat != FieldFormat.SCHEMA) {
       throw new InvalidArgumentException("Give either --encode or --value-format.");

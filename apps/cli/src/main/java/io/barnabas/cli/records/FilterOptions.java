@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that search records. A record must meet all of them. */
+/** The options of {@code barnabas consume} that filter records. A record must match all of them. */
 final class FilterOptions {
   @Option(names = "--key", paramLabel = "KEY", description = "Only records with exactly this key.")
   private @Nullable String key;

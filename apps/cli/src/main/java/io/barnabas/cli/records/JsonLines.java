@@ -22,14 +22,20 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Records as {@link JsonRecord} describes them, each on one line. A record may also be indented
- * between two lines that have only its braces, as rpk and jq print it.
+ * Parses produce input that has one {@link JsonRecord} per line. A record may also be
+ * pretty-printed between two lines that have only its braces, as rpk and jq print it.
  */
 final class JsonLines implements LineFormat {
-  /** The longest record. The largest one fits in it in base 64. */
+  /**
+   * The maximum size of one JSON record in the input. The largest Kafka record fits in it when
+   * Base64-encoded.
+   */
   static final int MAX_LINE_BYTES = 64 << 20;
 
-  /** Go's escape for each byte that is not UTF-8. It writes the character itself unescaped. */
+  /**
+   * The Unicode replacement character. Go, and so rpk, writes it as an escape for each byte that is
+   * not valid UTF-8, but writes a real U+FFFD unescaped, so the escape indicates lost data.
+   */
   private static final int LOST_BYTE = 0xfffd;
 
   private static final int MAX_BRACE_LINE_BYTES = 16;
@@ -45,12 +51,14 @@ final class JsonLines implements LineFormat {
 
   private final String topic;
 
-  /** The lines of an indented record so far. */
+  /** The lines read so far of a pretty-printed record that spans several lines. */
   private final ByteArrayOutputStream begun = new ByteArrayOutputStream();
 
   private long firstLine;
 
-  /** Reads records for this topic, whichever the lines name. */
+  /**
+   * Creates a parser whose records all go to the given topic, regardless of the topic in the JSON.
+   */
   JsonLines(String topic) {
     this.topic = topic;
   }
@@ -114,12 +122,18 @@ final class JsonLines implements LineFormat {
     }
   }
 
-  /** The parser also counts a carriage return as the end of a line. */
+  /**
+   * Returns whether the bytes end with a line feed, which only a multi-line record does. The JSON
+   * parser's line number cannot tell that, because it also counts carriage returns.
+   */
   private static boolean hasLineFeed(byte[] bytes) {
     return bytes[bytes.length - 1] == '\n';
   }
 
-  /** Decodes the bytes itself: the parser would guess an encoding, and take malformed UTF-8. */
+  /**
+   * Parses the bytes as one JSON record, or returns empty if they are blank. It decodes the UTF-8
+   * itself, because the JSON parser would guess an encoding and accept malformed UTF-8.
+   */
   private Optional<ProducerRecord<byte[], byte[]>> ofText(byte[] bytes) throws IOException {
     String text;
     try {
@@ -135,7 +149,10 @@ final class JsonLines implements LineFormat {
     return read.isEmpty() ? Optional.empty() : Optional.of(read.get().toProducerRecord(topic));
   }
 
-  /** kcat escapes only ASCII characters, and prints all other bytes as they are. */
+  /**
+   * Parses a line that is not valid UTF-8 as the output of kcat, which escapes only ASCII
+   * characters and prints all other bytes raw. Throws {@code notText} if the line is not from kcat.
+   */
   private JsonRecord ofBinary(byte[] bytes, CharacterCodingException notText) throws IOException {
     String text = new String(bytes, ISO_8859_1);
     try {
@@ -161,7 +178,10 @@ final class JsonLines implements LineFormat {
     }
   }
 
-  /** Whether valid JSON has such a character as an escape of four digits. */
+  /**
+   * Returns whether the valid JSON text contains a four-digit Unicode escape whose character
+   * matches the predicate.
+   */
   private static boolean hasEscape(String json, IntPredicate character) {
     for (int at = json.indexOf('\\'); at >= 0; at = json.indexOf('\\', at + 2)) {
       if (json.charAt(at + 1) == 'u'

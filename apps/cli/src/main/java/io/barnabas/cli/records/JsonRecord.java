@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * tombstone. Each refusal is an {@link IllegalArgumentException} with a part of a sentence.
  */
 final class JsonRecord {
-  /** rpk's fields are among these. */
+  /**
+   * The JSON fields that {@code barnabas consume --json} prints. They include all fields that rpk
+   * prints.
+   */
   private static final Set<String> OWN =
       Set.of(
           "topic",
@@ -85,7 +88,10 @@ final class JsonRecord {
     return fields.contains("payload");
   }
 
-  /** Only the order of its fields shows that. */
+  /**
+   * Returns whether rpk printed this record, which can be recognized only by the order of its
+   * fields.
+   */
   boolean isOfRpk() {
     int last = fields.size() - LAST_OF_RPK.size();
     return last > 0
@@ -115,7 +121,7 @@ final class JsonRecord {
         isTimeUnknown = json.getText().equals("unknown");
       }
       case "topic", "offset", "timestampType", "broker" -> json.skipChildren();
-      // The bytes beside these are what is imported.
+      // These decoded forms are skipped, because the raw key and value are what is imported.
       case "keyJson", "keyProblem", "valueJson", "valueProblem" -> json.skipChildren();
       default -> {
         require(
@@ -127,7 +133,9 @@ final class JsonRecord {
     }
   }
 
-  /** The forms are not mixed. */
+  /**
+   * Throws if the record has no value field, or mixes kcat's fields with those of Barnabas and rpk.
+   */
   private void check() {
     require(
         isOfKcat() || bytes.containsKey("value") || !fields.contains("tstype"),
@@ -159,7 +167,7 @@ final class JsonRecord {
     }
   }
 
-  /** kcat's headers are names and values in turn. */
+  /** Reads one header in kcat's format, in which the array alternates between names and values. */
   private Header flatHeader() throws IOException {
     hasFlatHeaders = true;
     byte[] name = encode(json.getText());
@@ -207,7 +215,10 @@ final class JsonRecord {
     target.put(name, name.equals(field) ? encode(json.getText()) : base64(field, json.getText()));
   }
 
-  /** Refuses half of a surrogate pair, which {@code getBytes} would turn into a question mark. */
+  /**
+   * Encodes the text in the input's charset. Throws for an unpaired surrogate, which {@code
+   * getBytes} would turn into a question mark.
+   */
   private byte[] encode(String text) throws CharacterCodingException {
     ByteBuffer encoded = charset.newEncoder().encode(CharBuffer.wrap(text));
     byte[] all = new byte[encoded.remaining()];

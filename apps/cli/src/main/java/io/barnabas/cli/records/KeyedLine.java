@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A line as a record. */
+/** An input line, split into a record's key and value. */
 final class KeyedLine {
   private final byte @Nullable [] key;
   private final byte[] value;
@@ -15,12 +15,12 @@ final class KeyedLine {
     this.value = value;
   }
 
-  /** The key's own bytes, null without one. */
+  /** Returns the key's bytes without copying them, or null if the line has no key. */
   byte @Nullable [] key() {
     return key;
   }
 
-  /** The value's own bytes. */
+  /** Returns the value's bytes without copying them. */
   byte[] value() {
     return value;
   }

@@ -15,13 +15,12 @@ sealed interface LineFormat permits PlainLines, JsonLines {
   Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number);
 
   /**
-   * Is called after the last line.
-   *
+   * Checks, after the last line, that no record is incomplete.
    * @throws io.barnabas.admin.AdminException if the input ends inside a record
    */
   default void end() {}
 
-  /** What the lines so far had that their author probably did not mean. */
+  /** Returns warnings about probable mistakes in the input read so far, such as CRLF line ends. */
   default List<String> warnings() {
     return List.of();
   }

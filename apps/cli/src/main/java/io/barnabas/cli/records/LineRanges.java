@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Some lines of the input, such as 1 to 17 and 20. Not thread-safe. */
+/** A set of input line numbers, stored as ranges such as 1 to 17 and 20. Not thread-safe. */
 final class LineRanges {
-  /** A longer list of ranges would be unreadable. */
+  /** The maximum number of ranges that a message lists. */
   private static final int MAX_NAMED = 10;
 
   /**
@@ -17,7 +17,7 @@ final class LineRanges {
    */
   private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
-  /** Adds a line that is not there yet. */
+  /** Adds a line number that is not yet in the set, and merges adjacent ranges. */
   void add(long line) {
     Map.Entry<Long, Long> before = ranges.floorEntry(line);
     long first = before != null && before.getValue() == line - 1 ? before.getKey() : line;
@@ -34,7 +34,7 @@ final class LineRanges {
         && ranges.firstEntry().getKey().equals(ranges.firstEntry().getValue());
   }
 
-  /** Such as {@code line 1} or {@code lines 1 to 17, 20}. */
+  /** Formats the ranges for a message, such as {@code line 1} or {@code lines 1 to 17, 20}. */
   @Override
   public String toString() {
     List<String> named = new ArrayList<>();

@@ -14,7 +14,10 @@ final class PlainLines implements LineFormat {
   private static final Pattern EXPORTED =
       Pattern.compile("\\{\"topic\":\"[^\"]*\",\"partition\":[0-9]+,\"offset\":");
 
-  /** Enough for the longest name of a topic. */
+  /**
+   * How many bytes of the first line are kept to detect exported JSON. It is enough for the longest
+   * topic name.
+   */
   private static final int HEAD_BYTES = 400;
 
   private final String topic;
@@ -26,12 +29,11 @@ final class PlainLines implements LineFormat {
   private long carriageReturns;
 
   /**
-   * Begins before the first line.
-   *
-   * @param separator between key and value; null if there are no keys
+   * Creates a parser for plain lines.
+   * @param separator the text between key and value; null if there are no keys
    * @param encodesKeys whether keys are text that is encoded later, without a byte order mark
-   * @param encodesValues the same for values. A blank line then stands for no record, and a
-   *     carriage return is white space
+   * @param encodesValues whether values are text that is encoded later. Blank lines are then
+   * skipped, and a carriage return is white space
    */
   PlainLines(String topic, @Nullable String separator, boolean encodesKeys, boolean encodesValues) {
     this.encodesKeys = encodesKeys;

@@ -30,11 +30,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas produce}. */
 @Command(
     name = "produce",
     description = {
-      "Write lines to a topic, one record for each.",
+      "Produce each input line to a topic as one record.",
       "The bytes of a line become the record's value unchanged, without the line feed.",
       "With --format json, each line is a record as 'consume --json', 'kcat -J' or 'rpk topic"
           + " consume' prints it."
@@ -42,7 +41,7 @@ import picocli.CommandLine.Parameters;
 public final class ProduceCommand extends ClientCommand {
   private static final int MAX_RECORD_BYTES = 32 << 20;
 
-  /** What a line holds; named as on the command line. */
+  /** The formats of input lines. The constants are spelled as on the command line. */
   enum Format {
     text,
     json
@@ -86,14 +85,15 @@ public final class ProduceCommand extends ClientCommand {
       names = "--format",
       paramLabel = "FORMAT",
       description = {
-        "What each line holds: text, or json for a record with its key, value, headers, partition"
-            + " and timestamp. Default: text."
+        "The format of the lines: text, or json for a record with its key, value,"
+ + " headers, partition and timestamp. Default: text."
       })
   private Format format = Format.text;
 
   @Option(
       names = "--ignore-partitions",
-      description = "With --format json: choose partitions by key, not as the lines say.")
+      description = "With --format json: ignore the partitions in the input, and choose them by"
+ + " key.")
   private boolean ignoresPartitions;
 
   @Option(
@@ -114,7 +114,7 @@ public final class ProduceCommand extends ClientCommand {
   @Option(
       names = {"-H", "--header"},
       paramLabel = "NAME=VALUE",
-      description = "A header of every record. May be repeated.")
+      description = "A header to add to every record. May be repeated.")
   private Map<String, String> headers = new LinkedHashMap<>();
 
   @Option(
@@ -220,9 +220,8 @@ public final class ProduceCommand extends ClientCommand {
   }
 
   /**
-   * What a command reads.
-   *
-   * @param format turns its lines into records
+   * The input of {@code produce}: a reader of lines, a parser that turns them into records, and the
+   * encoders for keys and values.
    */
   private record Input(LineReader lines, LineFormat format, EncodeOptions.Encoders encoders) {}
 
@@ -240,7 +239,10 @@ public final class ProduceCommand extends ClientCommand {
         encoders);
   }
 
-  /** Writes the lines. Returns the reason if a line or the topic cannot be used. */
+  /**
+   * Sends all input lines and flushes the producer. Returns the error if a line is malformed or the
+   * topic is not writable, otherwise empty.
+   */
   private Optional<AdminException> write(
       Producer<byte[], byte[]> producer,
       Input input,
@@ -261,7 +263,10 @@ public final class ProduceCommand extends ClientCommand {
     return problem;
   }
 
-  /** Returns the number of the topic's partitions, once it takes records. */
+  /**
+   * Waits until the topic is writable, warns if it was auto-created, and returns its number of
+   * partitions.
+   */
   private int check(WritableTopic target, Producer<byte[], byte[]> producer, Output out) {
     int partitions =
         target.check(producer, partition, keySeparator != null || format == Format.json);
@@ -273,7 +278,10 @@ public final class ProduceCommand extends ClientCommand {
     return partitions;
   }
 
-  /** Returns when all lines are on their way, or one of them has failed. */
+  /**
+   * Passes each input line to the producer as a record. Returns without waiting for
+   * acknowledgements, at the end of the input or after the first failure.
+   */
   @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the outcome of the record.
   private void send(
       Producer<byte[], byte[]> producer,
@@ -313,7 +321,10 @@ public final class ProduceCommand extends ClientCommand {
     }
   }
 
-  /** The record in the partition that the options or its line ask for. */
+  /**
+   * Returns a copy of the record with the partition that {@code --partition} or its JSON line
+   * specifies. Throws if the topic has no such partition.
+   */
   private ProducerRecord<byte[], byte[]> placed(
       ProducerRecord<byte[], byte[]> record, long number, int partitions) {
     Integer wanted = partition != null || ignoresPartitions ? partition : record.partition();

@@ -42,7 +42,10 @@ final class ProducerShutdown {
     progress.end();
   }
 
-  /** Waits for ever: the shutdown hook prints the last line, and then the process ends. */
+  /**
+   * Blocks forever, because the JVM is shutting down: the shutdown hook prints the summary, and
+   * then the process ends.
+   */
   private static void awaitTheEnd() {
     try {
       new CountDownLatch(1).await();

@@ -36,7 +36,7 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
   private static final Duration POLL_LIMIT = Duration.ofMillis(200);
   private static final int MAX_POLL_RECORDS = 500;
 
-  /** As users write them. */
+  /** The acknowledgement types of {@code --ack}, spelled as on the command line. */
   enum Ack {
     accept(AcknowledgeType.ACCEPT),
     release(AcknowledgeType.RELEASE),
@@ -93,7 +93,8 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
         "record_limit",
         "fetch.max.wait.ms",
         Long.toString(POLL_LIMIT.toMillis()),
-        // A record that is acquired but not printed would lose one of its deliveries.
+        // Limit each poll, because a record that is acquired but not printed would use up one of
+        // its delivery attempts.
         "max.poll.records",
         Long.toString(
             maxRecords == Long.MAX_VALUE || ack == Ack.release
@@ -101,7 +102,10 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
                 : 1));
   }
 
-  /** Returns the number of printed records. */
+  /**
+   * Polls, prints and acknowledges records until the limit is reached or the group has finished.
+   * Returns the number of printed records.
+   */
   private long work(
       ShareConsumer<byte[], byte[]> consumer, RecordPrinter printer, BooleanSupplier isFinished) {
     long printed = 0;
@@ -134,7 +138,11 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
     }
   }
 
-  /** An empty poll proves nothing: the member may lack its assignment, or records may back off. */
+  /**
+   * Returns whether the share group's start offsets have reached the given end offsets in all
+   * partitions. An empty poll does not prove that: the member may have no assignment yet, or
+   * records may be waiting for a retry.
+   */
   private boolean isFinished(Admin admin, List<OffsetTarget> logs) {
     Map<TopicPartition, Long> starts = ShareOffsets.read(admin, group).starts();
     return logs.stream()

@@ -16,11 +16,10 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints records. For people, it prints the wanted parts and the value, as its JSON or its
- * unchanged bytes, separated by tabs. For programs, it prints one JSON object in each line.
- *
+ * Prints consumed records, either as tab-separated fields or as one JSON object per line. In the
+ * text form, keys and values appear as decoded JSON or as their unchanged bytes.
  * @param withPlace whether to print partition and offset
- * @param isConsumed whether a group will not get a printed record again
+ * @param isConsumed whether a group commits the printed records, and so will not get them again
  */
 record RecordPrinter(
     boolean withPlace,
@@ -35,7 +34,7 @@ record RecordPrinter(
   private static final byte[] NEW_LINE = {'\n'};
   private static final byte[] NULL = "null".getBytes(StandardCharsets.UTF_8);
 
-  /** Prints a record if it is wanted, and says whether it was. */
+  /** Decodes a record and prints it if it matches the predicate. Returns whether it was printed. */
   boolean printIf(ConsumerRecord<byte[], byte[]> record, Predicate<ReadableRecord> wanted) {
     ReadableRecord readable = decoder.read(record);
     if (isConsumed) {

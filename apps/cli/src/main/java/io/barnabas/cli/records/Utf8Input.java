@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text without its byte order mark. If the mark is that of UTF-16, which Windows PowerShell
- * writes, the text is converted to UTF-8. All other bytes pass unchanged. Not thread-safe.
+ * An input stream that removes a leading byte order mark. If the mark is that of UTF-16, which
+ * Windows PowerShell writes, the text is converted to UTF-8. All other bytes pass unchanged. Not
+ * thread-safe.
  */
 final class Utf8Input extends InputStream {
   private static final int CHUNK_CHARACTERS = 8_192;
@@ -30,13 +31,13 @@ final class Utf8Input extends InputStream {
   private final InputStream in;
   private boolean hasBegun;
 
-  /** Null unless the text is in UTF-16. */
+  /** The reader that decodes the input if it is UTF-16; otherwise null. */
   private @Nullable Reader utf16;
 
-  /** What was read from the stream, and not passed on yet. */
+  /** Bytes that were read from the underlying stream but not yet returned to the caller. */
   private ByteBuffer pending = ByteBuffer.allocate(0);
 
-  /** Reads nothing yet. The caller closes the stream. */
+  /** Wraps a stream without reading from it yet. The caller closes the stream. */
   Utf8Input(InputStream in) {
     this.in = in;
   }
@@ -65,8 +66,8 @@ final class Utf8Input extends InputStream {
   }
 
   /**
-   * Reads only while the bytes may become a mark, so that a short line from a terminal is not held
-   * back. Returns false if the input is empty.
+   * Reads the byte order mark, if there is one, and returns false if the input is empty. It stops
+   * as soon as the bytes cannot be a mark, so that a short line from a terminal is not held back.
    */
   private boolean readMark() throws IOException {
     hasBegun = true;
@@ -89,7 +90,10 @@ final class Utf8Input extends InputStream {
         .anyMatch(mark -> mark.startsWith(head) && !mark.equals(head));
   }
 
-  /** Returns false at the end of the input. */
+  /**
+   * Converts the next chunk of UTF-16 input to UTF-8 in the pending buffer. Returns false at the
+   * end of the input.
+   */
   private boolean convertMore(Reader source) throws IOException {
     char[] chunk = new char[CHUNK_CHARACTERS + 1];
     try {

@@ -22,12 +22,21 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Says why a topic takes no records. A producer would only report a time-out. Not thread-safe. */
+/**
+ * Checks that a topic can be produced to, and explains why not. A producer would only report a
+ * timeout. Not thread-safe.
+ */
 final class WritableTopic {
-  /** A failed leader usually has a successor within this time. */
+  /**
+   * How long to wait for a partition leader before telling the user. A failover usually completes
+   * within this time.
+   */
   private static final long USUAL_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Without a successor, the command waits this long for a node that may be restarting. */
+  /**
+   * How long to wait for a partition leader before failing. It allows for a node that is
+   * restarting.
+   */
   private static final long LEADER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long PAUSE_MS = 200;
@@ -76,12 +85,15 @@ final class WritableTopic {
     return all.size();
   }
 
-  /** Whether the topic was created for {@link #check}. */
+  /** Returns whether the topic was auto-created during {@link #check}. */
   boolean isNew() {
     return isNew;
   }
 
-  /** Asks without creating the topic, which a producer cannot do. */
+  /**
+   * Returns whether the topic does not exist. It sends its own metadata request, because a
+   * producer's request would auto-create the topic.
+   */
   private boolean isMissing() {
     try (NodeClient client = cluster.nodeClient()) {
       MetadataRequest.Builder request = new MetadataRequest.Builder(List.of(topic), false);
@@ -144,7 +156,10 @@ final class WritableTopic {
         .formatted(new TopicPartition(topic, partition), topic);
   }
 
-  /** Says why a line was not acknowledged. */
+  /**
+   * Returns the error message for a line that was not acknowledged. After a timeout, it checks
+   * whether the partition has no leader, and says so.
+   */
   String sentence(Acknowledgements.Failure failure) {
     if (failure.reason() instanceof TimeoutException && failure.partition() >= 0) {
       try (Admin admin = cluster.admin()) {

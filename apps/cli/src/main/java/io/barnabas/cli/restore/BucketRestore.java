@@ -40,8 +40,9 @@ final class BucketRestore {
   @Option(
       names = "--adopt",
       description =
-          "The old cluster is gone for good, so retention may delete its objects."
-              + " Also for a cluster that is already restored. Default: only read them.")
+          "Declare that the old cluster is permanently gone, so that retention may"
+ + " delete its objects. This also works after the restore. Default: the"
+ + " objects are only read.")
   private boolean adopt;
 
   @Option(names = "--execute", description = "Restore from the bucket. Default: only preview.")
@@ -92,7 +93,10 @@ final class BucketRestore {
     }
   }
 
-  /** A node's first look into the bucket can take longer than a query may. */
+  /**
+   * Queries the bucket's restorable clusters, and retries timeouts for up to a minute. A node's
+   * first listing of the bucket can take longer than one query's timeout.
+   */
   private static RestoreReport firstReport(Reports reports) {
     long deadlineMs = Times.nowMs() + FIRST_REPORT_MS;
     while (true) {

@@ -29,20 +29,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas cluster recover}. */
 @Command(
     name = "recover",
     description = {
       "Recover a cluster that has permanently lost the majority of its voters.",
       "",
-      "Run it on a controller that still has its data, while that node is stopped, with the"
-          + " settings that it starts with. Without --give-up it changes nothing, and shows this"
-          + " node's metadata and the possible losses. If several controllers still have their"
-          + " data, use the one whose last change is the newest. Compare the epochs first,"
-          + " then the entries.",
+      "Stop a controller that still has its data, and run this command there with"
+ + " that node's settings. Without --give-up it changes nothing, and shows this"
+ + " node's metadata and what may be lost. If several controllers still have"
+ + " their data, use the one with the newest last change: compare the epochs"
+ + " first, then the entry numbers.",
       "",
-      "Afterwards start this node first, then the others: they join it, whatever is on their"
-          + " disks."
+      "Afterwards start this node first, then the others. They join its new"
+ + " quorum, whatever metadata is on their disks."
     })
 public final class RecoverCommand implements Callable<Integer> {
   private static final int MOST_NAMED = 10;
@@ -64,8 +63,8 @@ public final class RecoverCommand implements Callable<Integer> {
       paramLabel = "ID",
       split = ",",
       description =
-          "Give up these controllers and their newest metadata records, and bootstrap a new quorum."
-              + " Name all other controllers, such as 2,3.")
+          "Declare these controllers lost, with any newer metadata records that they"
+ + " have, and bootstrap a new quorum. Name all other controllers, such as 2,3.")
   private List<Integer> givenUp = List.of();
 
   @Option(names = "--json", description = "Print JSON.")

@@ -28,24 +28,29 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code restore}: the data in a directory is an older copy, and the newer data is lost. */
+/**
+ * {@code barnabas restore}: marks a stopped node's data directories as older copies from a backup,
+ * or restores a cluster from tiered storage.
+ */
 @Command(
     name = "restore",
     description = {
       "Mark a node's data directories as restored from a backup, or restore from a bucket.",
       "",
-      "Use it when the newer files are lost. Put the copy in the place of the data directories, run"
-          + " this command with all of them, then start the node. The cluster compares the copies"
-          + " of all nodes, and continues with the newest records and the newest cluster metadata"
-          + " that any of them has. Without this command the cluster may wait for files"
-          + " that are lost, or continue with older metadata than one of the nodes has.",
+      "Use it when the newer files are lost. Put the backup in place of the data"
+ + " directories, run this command with all of them, then start the node. The"
+ + " cluster compares the copies of all nodes, and continues with the newest"
+ + " records and the newest cluster metadata that any of them has. Without this"
+ + " command the cluster may wait for files that are lost, or continue with"
+ + " older metadata than one of the nodes has.",
       "",
-      "A standalone node has no other copies. It skips the leader epochs and producer IDs that it"
-          + " may have given out since the backup, because its clients may still have them.",
+      "A standalone node has no other copies to compare. It skips the leader"
+ + " epochs and producer IDs that it may have issued since the backup, because"
+ + " its clients may still use them.",
       "",
-      "With --from-bucket, a running, empty cluster restores another cluster's topics, settings,"
-          + " schemas, ACLs and groups' offsets from tiered storage. All options belong to this"
-          + " form."
+      "With --from-bucket, a running, empty cluster restores another cluster's"
+ + " topics, settings, schemas, ACLs and group offsets from tiered storage. All"
+ + " options apply only with --from-bucket."
     })
 public final class RestoreCommand extends ClientCommand {
   private static final String IDENTITY = "meta.properties";
@@ -95,12 +100,12 @@ public final class RestoreCommand extends ClientCommand {
       for (Path directory : directories) {
         isStandalone |= isOfStandalone(directory);
       }
-      // All are looked at before the first one changes.
+      // Validate and lock all directories before changing any.
       for (Path directory : directories) {
         wanted.put(directory, marksFor(directory, isStandalone));
         held.add(hold(directory));
       }
-      // The metadata first: an older copy of it without a mark would vote as if it were the newest.
+      // Mark the metadata first: an unmarked older copy of it would vote as if it were up to date.
       mark(wanted, RestoreMark.METADATA);
       mark(wanted, RestoreMark.PARTITIONS);
       wanted.keySet().forEach(each -> System.out.println(each + " is marked as an older copy."));

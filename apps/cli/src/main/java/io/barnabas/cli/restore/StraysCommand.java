@@ -12,19 +12,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code strays}: a node has partitions that it does not know. */
+/**
+ * {@code barnabas strays}: recovers partitions that are on a stopped node's disks but not in its
+ * metadata.
+ */
 @Command(
     name = "strays",
     description = {
       "Recover stray partitions: those on a node's disks that its metadata does not list.",
       "",
-      "Use it when the node's quorum/ is lost, or when an older release has renamed partition"
-          + " directories to ...-stray, also in the directory of an Apache Kafka broker. No record"
-          + " is changed or deleted. If you still have the old quorum/, stop the node and put that"
-          + " in place first: it has the topics' settings.",
+      "Use it when the node's quorum/ directory is lost, or when an older release"
+ + " has renamed partition directories to ...-stray, even in the data directory"
+ + " of an Apache Kafka broker. No record is changed or deleted. If you still"
+ + " have the old quorum/, stop the node and put it back first, because it has"
+ + " the topics' settings.",
       "",
-      "A node of a cluster gets back the replicas that the cluster's metadata has on it. Do that on"
-          + " all nodes before you start any.",
+      "In a cluster, a node recovers the replicas that the cluster metadata"
+ + " assigns to it. Run the command on all nodes before you start any.",
       "",
       "Without --execute it changes nothing, and says what it would do. It can be repeated."
     })

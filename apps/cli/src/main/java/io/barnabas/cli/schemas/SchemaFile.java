@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 final class SchemaFile {
   private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+):([0-9]{1,9})");
 
-  @Parameters(index = "0", paramLabel = "SUBJECT", description = "Such as orders-value.")
+  @Parameters(index = "0", paramLabel = "SUBJECT", description = "The subject, such as orders-value.")
   private String subject = "";
 
   @Parameters(
@@ -37,16 +37,16 @@ final class SchemaFile {
       names = "--type",
       paramLabel = "TYPE",
       description =
-          "avro, protobuf or json. Default: by the endings .avsc and .proto, else that of the"
-              + " subject's latest version.")
+          "avro, protobuf or json. Default: inferred from the file extension .avsc or"
+ + " .proto, else the type of the subject's latest version.")
   private @Nullable SchemaType type;
 
   @Option(
       names = "--reference",
       paramLabel = "NAME=SUBJECT:VERSION",
       description =
-          "A schema that this one uses, by its Avro type, its Protobuf import or its $ref. May be"
-              + " repeated.")
+          "A schema that this one references. NAME is its Avro type name, Protobuf"
+ + " import or $ref. May be repeated.")
   private List<String> references = new ArrayList<>();
 
   String subject() {
@@ -93,7 +93,8 @@ final class SchemaFile {
       }
       String text = PropertiesFile.text(bytes);
       SchemaKeywords.require(text);
-      // A comment ends only at a line feed, so it would take in the rest of a file that has none.
+      // Convert bare carriage returns: a comment in a schema ends only at a line feed, so it would
+      // otherwise swallow the rest of the file.
       return text.contains("\n") ? text : text.replace('\r', '\n');
     } catch (IOException e) {
       throw new AdminException("The file cannot be read: " + e.getMessage() + ".", e);

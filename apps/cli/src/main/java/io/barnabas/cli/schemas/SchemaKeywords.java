@@ -14,7 +14,10 @@ import java.util.Set;
  * everything.
  */
 final class SchemaKeywords {
-  /** Without draft 4's "id", which a registry's response has too. Avro always has "type". */
+  /**
+   * The keywords of JSON Schema, which also cover Avro's mandatory "type". Draft 4's "id" is left
+   * out, because a registry's response has that field too.
+   */
   private static final Set<String> KEYWORDS =
       Set.of(
           """
@@ -32,9 +35,9 @@ final class SchemaKeywords {
   private SchemaKeywords() {}
 
   /**
-   * Refuses a JSON object that has fields, of which none is a keyword.
-   *
-   * @throws AdminException with the remedy
+   * Checks that the text is not some other JSON than a schema.
+   * @throws AdminException if the text is a JSON object with fields, none of which is a schema
+   * keyword
    */
   static void require(String text) {
     Set<String> fields = fieldsOf(text);
@@ -49,7 +52,7 @@ final class SchemaKeywords {
                 + " Schema that allows everything is {}.");
   }
 
-  /** Empty unless the text is a JSON object. */
+  /** Returns the top-level field names if the text is a JSON object, otherwise an empty set. */
   private static Set<String> fieldsOf(String text) {
     Set<String> fields = new HashSet<>();
     try (JsonParser json = new JsonFactory().createParser(text)) {

@@ -30,7 +30,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas schemas}. */
 @Command(
     name = "schemas",
     description = "List, compare, check, register and delete the schemas of the schema registry.",
@@ -128,7 +127,7 @@ public final class SchemasCommand extends CommandGroup {
     @Parameters(arity = "0..1", paramLabel = "SUBJECT", description = "The subject.")
     private @Nullable String subject;
 
-    @Option(names = "--version", paramLabel = "N", description = "Default: the latest.")
+    @Option(names = "--version", paramLabel = "N", description = "The version to print. Default: the latest.")
     private @Nullable Integer version;
 
     @Option(names = "--id", paramLabel = "N", description = "A schema's ID, instead of a subject.")
@@ -173,10 +172,10 @@ public final class SchemasCommand extends CommandGroup {
     @Parameters(paramLabel = "SUBJECT", description = "The subject.")
     private String subject = "";
 
-    @Option(names = "--from", paramLabel = "N", description = "Default: the version before --to.")
+    @Option(names = "--from", paramLabel = "N", description = "The older version. Default: the version before --to.")
     private @Nullable Integer from;
 
-    @Option(names = "--to", paramLabel = "N", description = "Default: the latest version.")
+    @Option(names = "--to", paramLabel = "N", description = "The newer version. Default: the latest version.")
     private @Nullable Integer to;
 
     @Override
@@ -211,8 +210,8 @@ public final class SchemasCommand extends CommandGroup {
   @Command(
       name = "check",
       description =
-          "Say whether a schema could be registered as a subject's next version. The exit code is 1"
-              + " if not.")
+          "Check whether a schema could be registered as a subject's next version."
+ + " The exit code is 1 if not.")
   static final class Check extends WithRegistry {
     @Mixin private SchemaFile file = new SchemaFile();
     private boolean isCompatible;
@@ -243,7 +242,8 @@ public final class SchemasCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "register", description = "Add a schema to a subject, unless the subject has it.")
+  @Command(name = "register", description = "Register a schema as a subject's next version, unless the subject already"
+ + " has it.")
   static final class Register extends WithRegistry {
     @Mixin private SchemaFile file = new SchemaFile();
 
@@ -262,7 +262,8 @@ public final class SchemasCommand extends CommandGroup {
 
   @Command(
       name = "compatibility",
-      description = "Show or set the compatibility level of a subject, or the default of all.")
+      description = "Show or set the compatibility level of a subject, or the default level if"
+ + " no subject is given.")
   static final class Compatibility extends WithRegistry {
     private record Level(Optional<String> subject, String level) {}
 
@@ -292,20 +293,21 @@ public final class SchemasCommand extends CommandGroup {
   @Command(
       name = "delete",
       description =
-          "Delete a subject, or one of its versions. Records with its schemas stay readable until"
-              + " it is deleted again, with --permanent.")
+          "Soft-delete a subject, or one of its versions. Records with its schemas"
+ + " can still be decoded until you delete it again with --permanent.")
   static final class Delete extends WithRegistry {
     private record Deletion(String subject, List<Integer> versions, boolean isPermanent) {}
 
     @Parameters(paramLabel = "SUBJECT", description = "The subject.")
     private String subject = "";
 
-    @Option(names = "--version", paramLabel = "N", description = "Default: all versions.")
+    @Option(names = "--version", paramLabel = "N", description = "The version to delete. Default: all versions.")
     private @Nullable Integer version;
 
     @Option(
         names = "--permanent",
-        description = "Remove what is deleted already. Its records can then not be decoded.")
+        description = "Permanently remove a soft-deleted subject or version. Its records can then"
+ + " no longer be decoded.")
     private boolean isPermanent;
 
     @Override
@@ -316,7 +318,8 @@ public final class SchemasCommand extends CommandGroup {
       } catch (InvalidArgumentException e) {
         throw e;
       } catch (AdminException e) {
-        // The registry names its own parameter.
+        // The registry's message names its HTTP parameter, so replace that with this command's
+        // option.
         throw new AdminException(ErrorMessages.of(e).replace("permanent=true", "--permanent"), e);
       }
       out.show(

@@ -12,13 +12,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas schemas unsupported}. */
 @Command(
     name = "unsupported",
     description = {
-      "List the records that another registry has written to _schemas, and that this one does not"
-          + " fully serve, and the schemas that it cannot parse. Look before you promote or take"
-          + " over the topic.",
+      "List the records in _schemas, written by another registry, that the"
+ + " built-in registry does not fully support, and the schemas that it cannot"
+ + " parse. Check this before you promote or take over the topic.",
       "The exit code is 3 if there are any."
     })
 final class UnsupportedCommand extends SchemasCommand.WithRegistry {
@@ -30,7 +29,8 @@ final class UnsupportedCommand extends SchemasCommand.WithRegistry {
   @Option(
       names = "--discard",
       paramLabel = "OFFSET",
-      description = "Delete a skipped record, or accept that a version is served only in part.")
+      description = "Delete the skipped record at this offset, or accept that its version is"
+ + " only partly supported.")
   private @Nullable Long offset;
 
   @Mixin private Confirmation confirmation = new Confirmation();

@@ -31,7 +31,7 @@ final class AclResource {
   @Option(
       names = "--token-owner",
       paramLabel = "NAME",
-      description = "A user, for create-tokens and describe-tokens; * means all.")
+      description = "A user, for the operations create-tokens and describe-tokens; * means all.")
   private @Nullable String tokenOwner;
 
   @Option(
@@ -85,13 +85,16 @@ final class AclResource {
     };
   }
 
-  /** As a resource, a user has the name of its principal. But all users are *, not User:*. */
+  /**
+   * Returns the ACL resource name for a user: its principal, such as User:alice, or plain * for all
+   * users.
+   */
   private static String userResource(String user) {
     String principal = Acl.principalOf(user);
     return principal.equals("User:*") ? ResourcePattern.WILDCARD_RESOURCE : principal;
   }
 
-  /** The resource that the options name. Without one the command is wrong. */
+  /** Returns the ACL resource that the options name, and throws a usage error if they name none. */
   ResourcePattern require() {
     return find()
         .orElseThrow(() ->

@@ -26,7 +26,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas acls}. */
 @Command(
     name = "acls",
     description = "List, create, delete and test ACLs.",
@@ -76,7 +75,7 @@ public final class AclsCommand extends CommandGroup {
   @Command(
       name = "create",
       description = {
-        "Allow a user operations on a resource, or deny them.",
+        "Create ACLs that allow or deny a user operations on a resource.",
         "A deny ACL overrides all allow ACLs."
       })
   static final class Create extends ClientCommand {
@@ -127,7 +126,8 @@ public final class AclsCommand extends CommandGroup {
   @Command(
       name = "grant",
       description = {
-        "Allow a user what Connect, Streams, MirrorMaker, Schema Registry or a console needs.",
+        "Create the ACLs that Connect, Streams, MirrorMaker, Schema Registry or a"
+ + " console needs.",
         "Connectors and applications also need ACLs for their topics: see 'acls create'."
       })
   static final class Grant extends ClientCommand {
@@ -221,7 +221,7 @@ public final class AclsCommand extends CommandGroup {
     @Option(names = "--host", paramLabel = "ADDRESS", description = "The user's address.")
     private String host = "127.0.0.1";
 
-    @Parameters(index = "0", paramLabel = "OPERATION", description = "Such as read or write.")
+    @Parameters(index = "0", paramLabel = "OPERATION", description = "The operation, such as read or write.")
     private String operation = "";
 
     private boolean isAllowed;

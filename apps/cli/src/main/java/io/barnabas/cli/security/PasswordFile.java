@@ -11,13 +11,16 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Reads a password in the encodings of a client's file, where the same password will stand. */
+/**
+ * Reads a password from a file or a pipe. It accepts the same encodings as a client settings file,
+ * so that the password is decoded the same way in both.
+ */
 final class PasswordFile {
   private PasswordFile() {}
 
   /**
-   * The first line. Does not wait for more, because a pipe may stay open.
-   *
+   * Returns the first line of the stream as the password. It does not wait for the end of the
+   * stream, because a pipe may stay open.
    * @throws AdminException if the encoding is unknown
    */
   static String firstLine(InputStream source) throws IOException {

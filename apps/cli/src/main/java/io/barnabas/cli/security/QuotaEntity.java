@@ -52,7 +52,10 @@ final class QuotaEntity {
     return new ClientQuotaEntity(parts);
   }
 
-  /** Kafka's protocol has null for the default. */
+  /**
+   * Adds one component (user, client ID or IP) to a quota entity if its options were given. The
+   * default entity gets a null name, as in Kafka's protocol.
+   */
   private static void add(
       Map<String, @Nullable String> parts, String type, @Nullable String name, boolean isDefault) {
     if (name != null && isDefault) {

@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas quotas}. */
 @Command(
     name = "quotas",
     description = "List, set and remove the quotas of users, clients and addresses.",

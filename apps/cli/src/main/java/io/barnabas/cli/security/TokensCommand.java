@@ -19,7 +19,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas tokens}. */
 @Command(
     name = "tokens",
     description = "Create, list, renew and expire delegation tokens.",

@@ -24,7 +24,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas users}. */
 @Command(
     name = "users",
     description = "List, create and delete SCRAM users.",
@@ -45,7 +44,7 @@ public final class UsersCommand extends CommandGroup {
   @Command(
       name = "create",
       description = {
-        "Create a user, or give one a new password.",
+        "Create a user, or change a user's password.",
         "The user can authenticate with SCRAM-SHA-256 and SCRAM-SHA-512."
       })
   static final class Create extends ClientCommand {
@@ -98,7 +97,8 @@ public final class UsersCommand extends CommandGroup {
       name = "delete",
       description = {
         "Delete users, and expire the delegation tokens that they own or requested.",
-        "Only a super user or a user with describe-tokens on the owner finds these tokens.",
+        "The tokens are found only if you are a super user or have describe-tokens"
+ + " on their owner.",
         "Open connections stay until they must reauthenticate."
       })
   static final class Delete extends ClientCommand {
@@ -107,7 +107,8 @@ public final class UsersCommand extends CommandGroup {
 
     @Option(
         names = "--force",
-        description = "Also delete the nodes' own user, the last super user, or your own user.")
+        description = "Allow deleting the user that the nodes authenticate as, the last super"
+ + " user, or your own user.")
     private boolean force;
 
     @Override

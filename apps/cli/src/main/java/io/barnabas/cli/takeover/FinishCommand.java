@@ -9,13 +9,13 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas takeover finish}. */
 @Command(
     name = "finish",
     description = {
-      "Delete Kafka's files on one node, so that retention frees their space. There is no undo"
-          + " afterwards.",
-      "The node may run. Without --execute it changes nothing, and says what it would delete."
+      "Delete Kafka's original files on one node, so that retention can free"
+ + " their space. The takeover cannot be undone afterwards.",
+      "The node may be running. Without --execute the command only shows what it"
+ + " would delete."
     })
 final class FinishCommand extends NodeCommand {
   @Option(names = "--execute", description = "Delete the files. Default: only show them.")

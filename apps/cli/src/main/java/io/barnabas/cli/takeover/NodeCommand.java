@@ -35,7 +35,7 @@ abstract class NodeCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
-  /** Returns whether the step has succeeded. */
+  /** Runs this step of the takeover on the node's directories, and returns whether it succeeded. */
   abstract boolean run(World world, NodeFile node, Output out) throws IOException;
 
   @Override
@@ -60,7 +60,10 @@ abstract class NodeCommand implements Callable<Integer> {
     }
   }
 
-  /** The message of a file system's error may be no more than a path. */
+  /**
+   * Converts an I/O error into an error for the user with a full sentence, because a file system
+   * exception's message may be only a path.
+   */
   static AdminException failure(IOException cause) {
     String reason =
         switch (cause) {

@@ -6,7 +6,7 @@ import io.barnabas.takeover.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The outcome of a takeover's step, for people. */
+/** Formats the outcome of a takeover step as human-readable text. */
 final class OutcomeText {
   private static final int MAX_LISTED = 30;
 
@@ -30,7 +30,10 @@ final class OutcomeText {
         });
   }
 
-  /** The first lines of a list that may have one for each partition. */
+  /**
+   * Returns one prefixed line for each of the first 30 items, and a final line that counts the
+   * rest.
+   */
   static List<String> some(String prefix, List<?> all) {
     List<String> lines = new ArrayList<>();
     all.stream().limit(MAX_LISTED).forEach(each -> lines.add(prefix + each));

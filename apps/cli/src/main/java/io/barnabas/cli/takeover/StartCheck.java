@@ -25,9 +25,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tries what a node does at its start and what depends on its machine: it loads the key stores,
- * binds the ports for a moment, and connects to the voters. The steps plan and apply leave this
- * out, because they may run elsewhere than the node, such as in a container of their own.
+ * Checks, before a takeover, that the node could start on this machine: it loads the key stores,
+ * briefly binds the ports, and connects to the voters. The steps plan and apply skip these checks,
+ * because they may run elsewhere, such as in a container of their own.
  */
 final class StartCheck {
   private static final long CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -36,10 +36,11 @@ final class StartCheck {
 
   /** What it means if a port is in use during the check. */
   private enum InUse {
-    /** Kafka has the port until it stops, or the node can do without it. */
+    /** The port is not checked, because Kafka still holds it or the node can start without it. */
     EXPECTED,
     /**
-     * A program that stops with Kafka may have it, such as a metrics agent or a schema registry.
+     * A port in use is only a note, because a program that stops together with Kafka may hold it,
+     * such as a metrics agent or a schema registry.
      */
     NOTE,
     OBSTACLE
@@ -69,12 +70,13 @@ final class StartCheck {
   }
 
   /**
-   * Checks a node whose Kafka may still have its ports.
-   *
-   * @param hasZooKeeper whether the controller's port is new
+   * Runs the startup checks while Kafka may still be running and holding its ports.
+   * @param hasZooKeeper whether Kafka uses ZooKeeper, in which case the controller's port is new
+   * and must be free
    */
   static Findings whileKafkaRuns(World world, NodeFile file, boolean hasZooKeeper) {
-    // With ZooKeeper, Kafka has that port only if it is the one of its control plane.
+    // With ZooKeeper, Kafka holds the controller's port only if it is Kafka's control plane
+    // listener.
     boolean isPortNew =
         hasZooKeeper
             && file.text("control.plane.listener.name")
@@ -84,7 +86,7 @@ final class StartCheck {
         .run(InUse.EXPECTED, isPortNew ? InUse.OBSTACLE : InUse.EXPECTED, InUse.NOTE);
   }
 
-  /** Checks a node that starts next. */
+  /** Runs the startup checks just before the node starts, when every port in use is an obstacle. */
   static Findings afterKafkaHasStopped(World world, NodeFile file) {
     return new StartCheck(world, file).run(InUse.OBSTACLE, InUse.OBSTACLE, InUse.OBSTACLE);
   }
@@ -111,7 +113,10 @@ final class StartCheck {
     return findings;
   }
 
-  /** A node starts without the default HTTP port if another process has that. */
+  /**
+   * Returns the HTTP addresses that the node will bind. The default HTTP port may be in use,
+   * because a node then starts without it.
+   */
   private List<Binding> httpBindings(InUse inUse) {
     List<Binding> bindings = new ArrayList<>();
     InUse ofMetrics = file.text(HTTP_LISTENER).isPresent() ? inUse : InUse.EXPECTED;
@@ -184,7 +189,10 @@ final class StartCheck {
     }
   }
 
-  /** Uses the node's own code, so the same files are accepted. */
+  /**
+   * Loads the TLS key stores with the node's own startup code, and records a failure as an obstacle
+   * to the takeover.
+   */
   private void loadKeyStores(List<Binding> http) {
     try {
       ListenerNetworks _ = ListenerNetworks.of(world, settings, Optional.empty());
@@ -210,7 +218,8 @@ final class StartCheck {
                   + " correct controller.quorum.voters: the cluster waits for all voters.")
               .formatted(voter.host(), voter.nodeId()));
     } catch (ConnectException _) {
-      // The machine has refused the connection, so it is reachable. The port opens at its start.
+      // A refused connection shows that the machine is reachable. The port opens when that node
+      // starts.
     } catch (IOException e) {
       findings.note(
           ("Voter %s cannot be reached at %s:%s: %s. The cluster starts only if all nodes reach all"

@@ -21,8 +21,8 @@ public final class TakeoverAtStart {
   private TakeoverAtStart() {}
 
   /**
-   * Takes the directories over.
-   *
+   * Takes over the data directories of a stopped single Kafka node, before this node starts on
+   * them.
    * @throws AdminException with a line for each obstacle
    */
   public static void run(World world, StartSettings given, Optional<Path> zooKeeperData) {

@@ -23,16 +23,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas takeover}. */
 @Command(
     name = "takeover",
     description = {
       "Take over a Kafka cluster on its own disks: KRaft 3.3 to 4.4, or ZooKeeper 2.8 to 3.9.",
       "",
-      "Run check on each node. Stop Kafka. Run plan once, and apply on each node. Then start"
-          + " Barnabas with the same settings. Kafka's files stay unchanged until finish, so undo"
-          + " can give them back. For a single node, 'barnabas start --take-over FILE' does it"
-          + " all.",
+      "Run check on each node. Stop Kafka. Run plan once, and apply on each node."
+ + " Then start Barnabas with the same settings. Kafka's files stay unchanged"
+ + " until finish, so undo can restore them. For a single node, 'barnabas start"
+ + " --take-over FILE' runs check, plan and apply, and starts the node.",
       "",
       "Run each step as the user that owns Kafka's files. Each can be repeated."
     },
@@ -44,7 +43,10 @@ import picocli.CommandLine.Option;
       FinishCommand.class
     })
 public final class TakeoverCommand extends CommandGroup {
-  /** Where Kafka's metadata is. */
+  /**
+   * The options that name the directories with Kafka's metadata: those of other KRaft controllers,
+   * or of ZooKeeper.
+   */
   static final class SourceOptions {
     @Option(
         names = "--controller-data",
@@ -73,8 +75,10 @@ public final class TakeoverCommand extends CommandGroup {
   @Command(
       name = "check",
       description = {
-        "Show the obstacles on one node, the bytes to rewrite and the expected pause.",
-        "It changes nothing, and Kafka may run. The exit code is 1 if there is an obstacle."
+        "Show what would prevent a takeover of one node, how many bytes must be"
+ + " rewritten, and the expected downtime.",
+        "It changes nothing, and Kafka may be running. The exit code is 1 if there"
+ + " is an obstacle."
       })
   static final class Check extends NodeCommand {
     @Mixin private SourceOptions options = new SourceOptions();
@@ -127,7 +131,8 @@ public final class TakeoverCommand extends CommandGroup {
 
     private void write(Disk disk, Plan plan) throws IOException {
       if (disk.exists(target)) {
-        // Only a plan is replaced, and no file that was named by mistake.
+        // Reading fails unless the existing file is a plan, so a file that was named by mistake is
+        // not overwritten.
         Plan _ = Plan.read(disk, target);
       }
       Path written =
@@ -149,7 +154,7 @@ public final class TakeoverCommand extends CommandGroup {
   @Command(
       name = "apply",
       description = {
-        "Take over the data directories of one stopped node, by the plan.",
+        "Apply the plan to the data directories of one stopped node.",
         "Kafka's files move to .kafka in each directory, and the node's segments are hard links to"
             + " them."
       })
@@ -163,8 +168,8 @@ public final class TakeoverCommand extends CommandGroup {
     @Option(
         names = "--accept-missing",
         description =
-            "Go on although replicas are missing or corrupt here. Records that no other broker has"
-                + " are lost.")
+            "Continue although replicas on this node are missing or corrupt. Records"
+ + " that no other broker has are lost.")
     private boolean acceptsMissing;
 
     @Override

@@ -9,17 +9,17 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas takeover undo}. */
 @Command(
     name = "undo",
     description = {
-      "Give the data directories of one stopped node back to Kafka, as they were.",
-      "It deletes everything that has appeared in them since. If the node has run, it lists the"
-          + " new records and changes nothing, unless --accept-loss is given. Undo all nodes before"
-          + " you start Kafka."
+      "Restore the data directories of one stopped node to their state before the"
+ + " takeover.",
+      "It deletes everything written to them since the takeover. If the node has"
+ + " run, it lists the new records and changes nothing, unless --accept-loss is"
+ + " given. Undo all nodes before you start Kafka."
     })
 final class UndoCommand extends NodeCommand {
-  @Option(names = "--accept-loss", description = "Lose all records and changes since the takeover.")
+  @Option(names = "--accept-loss", description = "Accept the loss of all records and changes since the takeover.")
   private boolean acceptsLoss;
 
   @Override

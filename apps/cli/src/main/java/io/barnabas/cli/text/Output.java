@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Standard output, buffered: for a person or, as JSON, for a program. Not for several threads. */
+/**
+ * The buffered standard output of a command, as human-readable text or as JSON. Not thread-safe.
+ */
 public final class Output {
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -32,7 +34,7 @@ public final class Output {
     this.target = stream;
   }
 
-  /** Whether a person watches the output. */
+  /** Returns whether standard output is a terminal. */
   public boolean isTerminal() {
     return isTerminal;
   }
@@ -52,12 +54,15 @@ public final class Output {
     line(Json.of(value));
   }
 
-  /** Prints a view as JSON for programs, or else a line for people. */
+  /** Prints the view as JSON if {@code --json} was given, and otherwise the given line of text. */
   public void show(Object view, String line) {
     show(view, () -> line(line));
   }
 
-  /** Prints a view as JSON for programs, or else runs the code that prints it for people. */
+  /**
+   * Prints the view as JSON if {@code --json} was given, and otherwise runs the code that prints it
+   * as text.
+   */
   public void show(Object view, Runnable forPeople) {
     if (isJson) {
       json(view);
@@ -66,12 +71,15 @@ public final class Output {
     }
   }
 
-  /** Prints rows as JSON for programs, or else their table, or a line if there are none. */
+  /**
+   * Prints the rows as JSON if {@code --json} was given. Otherwise it prints the table, or the
+   * given line if there are no rows.
+   */
   public void show(List<?> rows, Table table, String ifEmpty) {
     show(rows, () -> line(rows.isEmpty() ? ifEmpty : table));
   }
 
-  /** Tells people at once how far long work is. Programs get nothing. */
+  /** Prints a progress message and flushes it at once. Prints nothing with {@code --json}. */
   public void progress(String line) {
     if (!isJson) {
       line(line);
@@ -106,7 +114,8 @@ public final class Output {
    * @return false if the output is closed
    */
   public boolean flush() {
-    // A print stream, such as standard output, keeps its failures to itself.
+    // A PrintStream, such as standard output, does not throw on errors, so its error flag must be
+    // checked too.
     return !out.checkError() && !(target instanceof PrintStream printed && printed.checkError());
   }
 }

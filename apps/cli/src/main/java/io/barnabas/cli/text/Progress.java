@@ -34,7 +34,10 @@ public final class Progress {
     return new Progress(System.err, Boolean.getBoolean(ERR_IS_TERMINAL));
   }
 
-  /** The same, but also invisible if the records themselves are printed to a terminal. */
+  /**
+   * Creates a progress line on standard error that is shown only if standard error is a terminal
+   * and standard output is not, so that it does not mix with printed records.
+   */
   public static Progress besideOutput() {
     return new Progress(System.err, Boolean.getBoolean(ERR_IS_TERMINAL) && !isOutTerminal());
   }
@@ -61,7 +64,7 @@ public final class Progress {
     }
   }
 
-  /** Erases the line. */
+  /** Erases the progress line from the terminal. */
   public void end() {
     if (hasShown) {
       hasShown = false;
@@ -74,7 +77,7 @@ public final class Progress {
     return records;
   }
 
-  /** The bytes of their keys and values. */
+  /** Returns the total size of the records counted so far, in bytes. */
   public long bytes() {
     return bytes;
   }
@@ -83,7 +86,7 @@ public final class Progress {
     return System.nanoTime() - startNanos;
   }
 
-  /** Such as {@code 1,000 records (1.2 MiB) in 0.42 s}. */
+  /** Formats the totals and the elapsed time, such as {@code 1,000 records (1.2 MiB) in 0.42 s}. */
   @Override
   public String toString() {
     return "%s (%s) in %s"

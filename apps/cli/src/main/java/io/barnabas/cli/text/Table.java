@@ -51,7 +51,7 @@ public final class Table {
     };
   }
 
-  /** The lines, without a line break at the end. */
+  /** Formats the headings and rows as aligned lines, without a final line break. */
   @Override
   public String toString() {
     int[] widths = new int[headings.size()];

@@ -18,20 +18,20 @@ import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas tiering claim}. */
 @Command(
     name = "claim",
     description = {
-      "Take the bucket over after a restore of older disks.",
-      "A cluster neither writes nor deletes in the bucket if another one with copies of the same"
-          + " disks has used it since. Claim it only if that cluster is gone for good, or if this"
-          + " one has its own copy of the bucket."
+      "Claim ownership of the bucket after a restore from older disks.",
+      "A cluster stops writing and deleting in the bucket if another cluster,"
+ + " started from copies of the same disks, has used it more recently. Claim"
+ + " the bucket only if that cluster is permanently gone, or if this cluster"
+ + " has its own copy of the bucket."
     })
 final class ClaimCommand extends ClientCommand.WithReports {
   private static final int POLL_MS = 500;
   private static final int LIMIT_MS = 60_000;
 
-  @Option(names = "--execute", description = "Take the bucket over. Default: only preview.")
+  @Option(names = "--execute", description = "Claim the bucket. Default: only preview.")
   private boolean execute;
 
   @Override
@@ -66,7 +66,10 @@ final class ClaimCommand extends ClientCommand.WithReports {
             + " --execute.");
   }
 
-  /** A new active controller does not know the claim, so each round repeats it. */
+  /**
+   * Claims the bucket for this cluster, and waits up to a minute until the claim takes effect. The
+   * request is repeated on each poll, because a new active controller would not know of it.
+   */
   private static BucketOwnerReport claim(Reports reports) {
     long deadlineMs = Times.nowMs() + LIMIT_MS;
     do {

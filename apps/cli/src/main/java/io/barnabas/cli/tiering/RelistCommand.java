@@ -25,17 +25,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas tiering relist}. */
 @Command(
     name = "relist",
     description = {
-      "List the segments in the bucket again whose entries __remote_segments has lost.",
+      "Scan the bucket, and restore the entries of remote segments that"
+ + " __remote_segments has lost.",
       "It deletes nothing, and may be repeated. Recently deleted records may return."
     })
 final class RelistCommand extends ClientCommand.WithReports {
   private static final int POLL_MS = 500;
 
-  @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Default: all tiered topics.")
+  @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "The topic. Default: all tiered topics.")
   private Optional<String> topic = Optional.empty();
 
   @Option(
@@ -67,7 +67,8 @@ final class RelistCommand extends ClientCommand.WithReports {
   private List<Outcome> await(Reports reports, Duration limit) {
     RelistRequest request = new RelistRequest(RealWorld.create().randomness().nextLong(), topic);
     long startMs = Times.nowMs();
-    // A leader that hands a finished partition over no longer reports it.
+    // Outcomes are collected across polls, because a broker stops reporting a finished partition
+    // when it loses the leadership.
     Set<Outcome> outcomes = new LinkedHashSet<>();
     while (true) {
       Responses<Response> responses = reports.ask(TieringCommand.activeBrokers(reports), request);

@@ -9,13 +9,12 @@ import java.util.List;
 import org.apache.kafka.common.Node;
 import picocli.CommandLine.Command;
 
-/** {@code barnabas tiering}. */
 @Command(
     name = "tiering",
     description = "Repair a cluster's use of tiered storage.",
     subcommands = {ClaimCommand.class, RelistCommand.class})
 public final class TieringCommand extends CommandGroup {
-  /** The brokers that can serve requests. */
+  /** Returns the IDs of the brokers that are not fenced. */
   static List<Integer> activeBrokers(Reports reports) {
     return reports.brokers().stream().filter(node -> !node.isFenced()).map(Node::id).toList();
   }

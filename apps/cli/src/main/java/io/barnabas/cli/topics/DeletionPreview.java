@@ -19,10 +19,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What is lost with some topics, as sentences. Topics that do not exist have none.
- *
- * @param existing the topics that the cluster had
- * @param ids of the topics that were counted, so that no successor is deleted in their place
+ * Describes what deleting some topics would lose, for the confirmation prompt.
+ * @param losses sentences about the topics that exist
+ * @param existing the topics that the cluster had at the time of the preview
+ * @param ids the IDs of the previewed topics, so that a re-created topic of the same name is not
+ * deleted instead
  */
 record DeletionPreview(List<String> losses, Set<String> existing, Map<String, Uuid> ids) {
   static DeletionPreview of(Admin admin, Reports reports, List<String> names) {
@@ -48,7 +49,7 @@ record DeletionPreview(List<String> losses, Set<String> existing, Map<String, Uu
     return new DeletionPreview(losses, existing, ids);
   }
 
-  /** Deletes one of the topics, unless the preview has not shown it. */
+  /** Deletes a previewed topic. Throws if the topic did not exist at the time of the preview. */
   void delete(Admin admin, String name, boolean allowsInternal) {
     Uuid id = ids.get(name);
     if (id != null) {

@@ -43,7 +43,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas topics}. */
 @Command(
     name = "topics",
     description = "List, describe, create, change and delete topics.",
@@ -151,7 +150,10 @@ public final class TopicsCommand extends CommandGroup {
       changes.of(topic).forEach(out::line);
     }
 
-    /** A dash stands for a value that a replica does not report. */
+    /**
+     * Builds a table with the state and offsets of each replica. A dash stands for a value that a
+     * replica does not report.
+     */
     static Table replicaTable(List<TopicView.Partition> partitions) {
       Table table =
           new Table(
@@ -243,7 +245,7 @@ public final class TopicsCommand extends CommandGroup {
   @Command(
       name = "add-partitions",
       description = {
-        "Give a topic more partitions.",
+        "Increase a topic's number of partitions.",
         "Records with keys may then go to other partitions than before."
       })
   static final class AddPartitions extends ClientCommand.WithAdmin {
@@ -309,9 +311,9 @@ public final class TopicsCommand extends CommandGroup {
         required = true,
         paramLabel = "WHERE",
         description = {
-          "The first record that stays in each partition: an offset, -N to keep the last N offsets,"
-              + " a time such as 2026-11-21T13:00:00Z, a duration such as 7d to keep the records"
-              + " that have come since then, or end to keep none."
+          "The first record to keep in each partition: an offset, -N to keep the last"
+ + " N offsets, a time such as 2026-11-21T13:00:00Z, a duration such as 7d to"
+ + " keep the records newer than that, or end to keep none."
         })
     private String before = "";
 

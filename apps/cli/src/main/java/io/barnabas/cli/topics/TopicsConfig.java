@@ -19,7 +19,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas topics config}. */
 @Command(
     name = "config",
     description = "Show and change the settings of a topic.",
@@ -48,7 +47,7 @@ final class TopicsConfig extends CommandGroup {
         description = "Only these settings. Default: all.")
     private List<String> wanted = new ArrayList<>();
 
-    @Option(names = "--own", description = "Only the topic's own settings.")
+    @Option(names = "--own", description = "Only the settings that are overridden for this topic.")
     private boolean own;
 
     @Override
@@ -57,7 +56,10 @@ final class TopicsConfig extends CommandGroup {
     }
   }
 
-  /** A command that changes a topic's own settings, and prints them. */
+  /**
+   * The base of the commands that set or remove a topic's overrides, and then print the resulting
+   * overrides.
+   */
   abstract static class Change extends ClientCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
@@ -78,7 +80,7 @@ final class TopicsConfig extends CommandGroup {
     }
   }
 
-  @Command(name = "set", description = "Give a topic settings of its own.")
+  @Command(name = "set", description = "Override settings for a topic.")
   static final class Set extends Change {
     @Parameters(
         index = "1..*",
@@ -96,7 +98,7 @@ final class TopicsConfig extends CommandGroup {
 
   @Command(
       name = "unset",
-      description = "Remove a topic's own settings, so that the defaults apply.")
+      description = "Remove a topic's overrides, so that the defaults apply.")
   static final class Unset extends Change {
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME", description = "The settings.")
     private List<String> names = new ArrayList<>();

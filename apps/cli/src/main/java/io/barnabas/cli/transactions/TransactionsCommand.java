@@ -23,7 +23,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code barnabas transactions}. */
 @Command(
     name = "transactions",
     description = "List, describe and abort the transactions of producers.",
@@ -37,13 +36,14 @@ public final class TransactionsCommand extends CommandGroup {
   @Command(
       name = "list",
       description = {
-        "List the open transactions, the oldest first, with the partitions that they hold up.",
+        "List the open transactions, oldest first, with the partitions whose last"
+ + " stable offset they hold back.",
         "In these partitions, read_committed consumers wait until the transaction ends."
       })
   static final class Show extends ClientCommand.WithAdmin {
     @Option(
         names = "--all",
-        description = "Also the transactional ids without an open transaction.")
+        description = "Also list transactional IDs that have no open transaction.")
     private boolean withEnded;
 
     @Mixin private WatchOption watch = new WatchOption();
@@ -73,7 +73,8 @@ public final class TransactionsCommand extends CommandGroup {
 
   @Command(
       name = "describe",
-      description = "Show transactions: their producers, their partitions and the held-up records.")
+      description = "Show transactions with their producers, their partitions, and how many"
+ + " records they block.")
   static final class Describe extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "TRANSACTION", arity = "1..*", description = "The transactional ids.")
     private List<String> ids = List.of();
