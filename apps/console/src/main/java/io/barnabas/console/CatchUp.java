@@ -12,17 +12,19 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Says whether a node has caught up since it was last away, so that the next node may stop. Never
- * waits. Thread-safe.
- *
- * <p>A replica that was seen in the ISR counts as caught up until the node is away again. A
- * leader's trouble can take all its followers out of the ISR, and a readiness probe must not turn
- * that into an outage of them all.
+ * Decides for the {@code /in-sync} probe whether a node has caught up since it last stopped
+ * serving, so that a rolling restart may continue. Never blocks. Thread-safe. <p>A replica that was
+ * seen in the ISR counts as caught up until the node stops serving again. A failing leader can drop
+ * all its followers from the ISR, and a readiness probe must not turn that into an outage of all
+ * those nodes.
  */
 final class CatchUp {
   private final NodeSettings settings;
 
-  /** The replicas that were not seen in the ISR yet; empty before the first look. */
+  /**
+   * This node's replicas that have not been seen in the ISR yet. The optional is empty before the
+   * first check after a reset.
+   */
   private final AtomicReference<Optional<List<TopicIdPartition>>> pending =
       new AtomicReference<>(Optional.empty());
 
@@ -30,12 +32,15 @@ final class CatchUp {
     this.settings = settings;
   }
 
-  /** The node does not serve clients, and falls behind. */
+  /**
+   * Forgets which replicas have caught up. It is called while the node does not serve clients,
+   * because its replicas then fall behind.
+   */
   void beginAgain() {
     pending.set(Optional.empty());
   }
 
-  /** What a node that serves clients still waits for; empty if it has caught up. */
+  /** Returns a sentence that says why the node has not caught up yet, or empty if it has. */
   Optional<String> obstacle(NodeParts parts) {
     List<TopicIdPartition> behind = behind(parts.controller().image());
     if (!behind.isEmpty()) {
@@ -49,7 +54,10 @@ final class CatchUp {
         : Optional.empty();
   }
 
-  /** A partition without a leader waits for another node, so it counts only once it has one. */
+  /**
+   * Returns this node's replicas that have not rejoined the ISR yet. Partitions without a leader
+   * are left out until they have one, because they wait for another node.
+   */
   List<TopicIdPartition> behind(ClusterImage image) {
     return pending
         .updateAndGet(known ->
@@ -76,7 +84,10 @@ final class CatchUp {
     return image.partition(id.topicId(), id.partition());
   }
 
-  /** acks=all does not need a replica yet that a reassignment adds. */
+  /**
+   * Returns whether this node has a replica of the partition that is not in the ISR. A replica that
+   * a reassignment is adding does not count, because acks=all does not need it yet.
+   */
   private boolean isOutOfSync(PartitionImage partition) {
     int self = settings.nodeId();
     return partition.replicas().contains(self)
@@ -85,8 +96,9 @@ final class CatchUp {
   }
 
   /**
-   * A node always knows its own progress. So a voter with its ID and no known progress is its
-   * former data directory. A spare is no voter at all, and waits for nothing.
+   * Returns whether this controller has a new data directory and is not a voter again yet. A node
+   * always knows its own progress, so a voter with its ID and no known progress is its former
+   * directory. A spare controller is not among the voters at all.
    */
   static boolean awaitsVote(QuorumStatus quorum, int nodeId) {
     return quorum.voters().stream()

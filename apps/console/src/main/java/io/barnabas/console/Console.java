@@ -67,10 +67,9 @@ public final class Console implements AutoCloseable {
   }
 
   /**
-   * Begins to respond.
-   *
-   * @param watch the node, which may not have begun to start
-   * @throws StartupException if the address was given and cannot be used
+   * Binds the HTTP listeners and starts serving requests.
+   * @param watch gives access to the node, which need not have started yet
+   * @throws StartupException if an explicitly configured address cannot be bound
    */
   public static Console start(World world, NodeSettings settings, NodeWatch watch)
       throws StartupException {
@@ -116,7 +115,10 @@ public final class Console implements AutoCloseable {
         "This address serves only the console. Metrics and health are at http.listener.\n");
   }
 
-  /** Not a lambda, which would load the classes of its signature at the node's start. */
+  /**
+   * Creates the web console on its first use. It is not a lambda, because that would load the
+   * console's classes during the node's startup.
+   */
   private final class Factory implements Supplier<WebConsole> {
     private final NodeWatch watch;
 
@@ -135,9 +137,9 @@ public final class Console implements AutoCloseable {
   }
 
   /**
-   * By DNS rebinding, a web page can make a browser send requests to a loopback address, but only
-   * under the page's own public name. So a listener on such an address refuses public names. Other
-   * listeners cannot know all the names that scrapers use, and take any.
+   * Returns the test for the public host names under which metrics and health are served. A
+   * loopback listener accepts only configured names, to prevent DNS rebinding attacks from web
+   * pages. Other listeners accept any name, because the names that scrapers use are not known.
    */
   private Predicate<String> monitoringNames(Listener listener) {
     InetAddress bound = listener.localAddress().getAddress();
@@ -170,7 +172,7 @@ public final class Console implements AutoCloseable {
     return server.map(HttpServer::address);
   }
 
-  /** Ends all responses. Safe to repeat. */
+  /** Closes the HTTP listeners and aborts the responses in progress. Safe to repeat. */
   @Override
   public void close() {
     parts.stopAll();

@@ -21,9 +21,8 @@ public final class ConsolePages implements HttpServer.Pages, AutoCloseable {
   private @Nullable WebConsole console;
 
   /**
-   * Has no console yet.
-   *
-   * @param others handles all other requests
+   * Creates the dispatcher without creating the web console yet.
+   * @param others handles all requests that are not for the console
    */
   public ConsolePages(Supplier<WebConsole> factory, HttpServer.Pages others) {
     this.factory = factory;

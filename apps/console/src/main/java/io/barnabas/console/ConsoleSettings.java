@@ -86,12 +86,15 @@ public final class ConsoleSettings {
               "The format of the node's log output. With json, each line is one JSON object, which"
                   + " includes the event's stack trace.");
 
-  /** The settings of a node that runs with a console, as those of the command line do. */
+  /**
+   * The catalog of all node settings, including those of the console. The {@code barnabas} commands
+   * parse settings with it.
+   */
   public static final SettingCatalog CATALOG = NodeCatalog.SETTINGS.with(DECLARE.build());
 
   private ConsoleSettings() {}
 
-  /** Whether settings that are not checked yet ask for log output in JSON. */
+  /** Returns whether the raw, not yet validated settings have {@code logging.format=json}. */
   public static boolean logsJson(Map<String, String> given) {
     Map<String, String> resolved;
     try {
@@ -103,12 +106,18 @@ public final class ConsoleSettings {
     return resolved.getOrDefault(LOG_FORMAT.name(), "").trim().equals(JSON);
   }
 
-  /** The address of metrics and health; empty if there is to be none. */
+  /**
+   * Returns the address of {@code http.listener}, which serves metrics and health, or empty if it
+   * is disabled.
+   */
   public static Optional<ListenerAddress> listener(NodeSettings settings) {
     return ListenerAddress.parse(settings.get(HTTP_LISTENER));
   }
 
-  /** Empty if the console is disabled, or shares the other listener. */
+  /**
+   * Returns the address of {@code console.http.listener}, or empty if the console is disabled or
+   * shares {@code http.listener}.
+   */
   public static Optional<ListenerAddress> ownListener(NodeSettings settings) {
     return settings.get(ENABLE)
         ? ListenerAddress.parse(settings.get(OWN_LISTENER))

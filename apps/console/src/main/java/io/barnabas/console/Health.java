@@ -46,7 +46,10 @@ final class Health {
         .map(_ -> "The active controller has fenced this broker.");
   }
 
-  /** As {@link #obstacle()}, and then what the node must catch up with. */
+  /**
+   * Returns why the node is not ready or has not caught up yet, for the {@code /in-sync} probe.
+   * Returns empty if it serves clients and has caught up.
+   */
   Optional<String> syncObstacle() {
     Optional<String> obstacle = obstacle();
     if (obstacle.isPresent()) {
@@ -56,7 +59,10 @@ final class Health {
     return watch.parts().flatMap(catchUp::obstacle);
   }
 
-  /** What to say if there is no obstacle. */
+  /**
+   * Returns the text of a successful {@code /ready} response, which warns if no active controller
+   * is known.
+   */
   String readiness() {
     boolean isLeaderless =
         watch.parts().filter(it -> it.controller().leadership().leaderId().isEmpty()).isPresent();

@@ -42,8 +42,7 @@ final class MonitoringPages implements HttpServer.Pages {
   private final Workers scrapes;
 
   /**
-   * Responds at once.
-   *
+   * Creates the handler of the health and metrics pages.
    * @param hostNames the public names that the Host header may have
    */
   MonitoringPages(World world, Health health, Reply.Body metrics, Predicate<String> hostNames) {

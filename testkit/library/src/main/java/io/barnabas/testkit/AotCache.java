@@ -23,24 +23,36 @@ final class AotCache {
   private static final int MAX_ATTEMPTS = 3;
   private static final Duration STEP_LIMIT = Duration.ofMinutes(5);
 
-  /** The first test gets the processors first. */
+  /**
+   * The delay before the AOT cache is built in the background, so that the first test has the
+   * processors to itself.
+   */
   private static final int DELAY_SECONDS = 10;
 
-  /** Maven's Surefire kills a JVM that takes 30 seconds to exit. */
+  /**
+   * How long JVM exit waits for the AOT cache to be finished. Maven's Surefire kills a JVM that
+   * takes 30 seconds to exit.
+   */
   private static final int EXIT_WAIT_MS = 25_000;
 
-  /** A cache may be copied to another kind of processor, so it must hold no machine code. */
+  /**
+   * The JVM options that keep machine code out of the AOT cache, because it may be copied to
+   * another kind of processor.
+   */
   private static final List<String> PORTABLE =
       List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
 
-  /** The classes in a cache are not verified at each start either. */
+  /**
+   * The JVM options for a node without an AOT cache. They skip bytecode verification, as a start
+   * from the cache does.
+   */
   private static final List<String> WITHOUT_CACHE = List.of("-XX:-BytecodeVerificationRemote");
 
   private final Installation installation;
   private final int nodes;
   private final Path file;
 
-  /** Opens when a thread waits for the cache. */
+  /** Is released when a thread waits for the AOT cache, which ends the delay before it is built. */
   private final CountDownLatch urgent = new CountDownLatch(1);
 
   AotCache(Installation installation, int clusterSize) throws IOException {
@@ -70,7 +82,8 @@ final class AotCache {
     }
     if (mode.equals("first")) {
       urgent.countDown();
-      // Takes no claim, since that of another JVM may be stale. The last cache that is made stays.
+      // The lock directory is ignored, because another JVM's may be stale. If several JVMs build a
+      // cache, the last one wins.
       make(new Workspace(Files.createTempDirectory(installation.program(), "aot-")));
       return;
     }
@@ -89,7 +102,10 @@ final class AotCache {
     }
   }
 
-  /** The directory is the lock among JVMs. An old one was left by a power failure or the like. */
+  /**
+   * Tries to acquire the lock among JVMs for building the AOT cache, by creating the directory. A
+   * stale directory, such as after a power failure, is taken over.
+   */
   private static boolean claim(File directory) {
     long nowMs = System.currentTimeMillis();
     return directory.mkdir()
@@ -135,7 +151,9 @@ final class AotCache {
     }
   }
 
-  /** Has one byte for each failed attempt. */
+  /**
+   * Returns the file that counts the failed attempts to build the cache, with one byte for each.
+   */
   private Path attempts() {
     return Path.of(file + ".attempts");
   }
@@ -149,7 +167,10 @@ final class AotCache {
     }
   }
 
-  /** Has the usual priority: on a busy machine, which gains most, a lower one would starve it. */
+  /**
+   * Runs one JVM that records or creates the AOT cache. It has normal priority, because a lower one
+   * would starve it on a busy machine, which gains most from the cache.
+   */
   private void step(Workspace workspace, String... arguments) {
     List<String> command = installation.java(workspace, PORTABLE, arguments);
     workspace.run(command, STEP_LIMIT).check("make the cache");

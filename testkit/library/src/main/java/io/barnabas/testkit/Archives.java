@@ -68,7 +68,10 @@ final class Archives {
     return cache;
   }
 
-  /** In a container the user may have no name, so a new file tells. */
+  /**
+   * Returns whether the current user owns the directory. It compares with the owner of a new file,
+   * because in a container the user may have no name.
+   */
   private static boolean isOwn(Path directory) throws IOException {
     Path probe = Files.createTempFile(directory, "owner-", "");
     try {
@@ -106,7 +109,10 @@ final class Archives {
     }
   }
 
-  /** Of several JVMs that unpack at once, the first one wins. */
+  /**
+   * Atomically moves the unpacked files to their final directory. If another JVM has done so first,
+   * its copy is kept.
+   */
   private static void publish(Path files, Path target) throws IOException {
     try {
       Files.move(files, target, StandardCopyOption.ATOMIC_MOVE);

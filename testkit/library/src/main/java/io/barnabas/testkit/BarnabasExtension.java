@@ -60,7 +60,10 @@ final class BarnabasExtension
     }
   }
 
-  /** With one instance for each class, Spring starts its context before {@link #beforeAll}. */
+  /**
+   * Starts the cluster before the test instance is created, because with one instance per class
+   * Spring starts its context before {@link #beforeAll}.
+   */
   @Override
   public void preConstructTestInstance(
       TestInstanceFactoryContext factory, ExtensionContext context) {

@@ -54,7 +54,7 @@ public @interface BarnabasTest {
   /** Whether the nodes serve the schema registry. */
   boolean schemaRegistry() default false;
 
-  /** The limit of each wait of the cluster. */
+  /** The timeout in seconds for each operation that waits for the cluster. */
   int timeoutSeconds() default 60;
 
   /**

@@ -3,13 +3,16 @@ package io.barnabas.testkit;
 import java.util.List;
 
 /**
- * Loads the classes of the test's own Kafka client, while the test waits for its nodes anyway. That
- * takes about half of the time of a JVM's first client.
+ * Preloads the classes of the test's own Kafka client while the test waits for its nodes anyway.
+ * Class loading is about half of the time that a JVM's first client takes.
  */
 final class ClientClasses {
   private static final String KAFKA = "org.apache.kafka.";
 
-  /** Only linked, because the test may yet configure the loggers that they would create. */
+  /**
+   * The Kafka classes that are linked but not initialized, because the test may still configure the
+   * loggers that they would create.
+   */
   private static final List<String> LINKED =
       List.of(
           "common.requests.AbstractRequest",

@@ -26,7 +26,10 @@ final class ClientSecurity {
   private final Map<String, String> ofClients = new TreeMap<>();
   private final Map<String, String> passwords;
 
-  /** Clients authenticate as the first of the users, if there are any. */
+  /**
+   * Creates the security settings of nodes and clients. If there are users, clients authenticate as
+   * the first.
+   */
   ClientSecurity(int nodes, Map<String, String> passwords, boolean hasTls) {
     this.passwords = new LinkedHashMap<>(passwords);
     String protocol = (passwords.isEmpty() ? "" : "SASL_") + (hasTls ? "SSL" : "PLAINTEXT");

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 /** The node's program in the cache directory, and the Java runtime that runs it. */
 record Installation(Path javaHome, Path program, String classPath) {
   /**
-   * Tests end before the optimizing compiler pays off. A start needs neither compiled code for most
-   * of its methods, nor full collections while it loads classes. Standard output is for replies
-   * only.
+   * The JVM options of test nodes, tuned for fast startup: no optimizing compiler, late
+   * compilation, and no full collections during class loading. JVM messages go to standard error,
+   * because standard output carries the replies to commands.
    */
   private static final List<String> JVM_OPTIONS =
       List.of(
@@ -53,7 +53,10 @@ record Installation(Path javaHome, Path program, String classPath) {
     return new Installation(javaHome, program, classPath);
   }
 
-  /** The command for a JVM whose temporary files end with the workspace. */
+  /**
+   * Builds the command line of a JVM with the node's class path. Its temporary files are in the
+   * workspace, and are deleted with it.
+   */
   List<String> java(Workspace workspace, List<String> options, String... arguments) {
     List<String> command = new ArrayList<>(List.of(tool("java")));
     command.addAll(JVM_OPTIONS);
@@ -67,7 +70,10 @@ record Installation(Path javaHome, Path program, String classPath) {
     return javaHome.resolve("bin").resolve(name).toString();
   }
 
-  /** Changes when an AOT cache no longer fits the JVM. */
+  /**
+   * Returns a hash of the JVM, class path and options, which changes whenever an AOT cache would no
+   * longer be valid.
+   */
   String jvmId() throws IOException {
     String release = Files.readString(javaHome.resolve("release"), StandardCharsets.ISO_8859_1);
     return Integer.toHexString(Objects.hash(javaHome.toString(), release, classPath, JVM_OPTIONS));

@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One life of a node, and the pipes for its commands. NodeMain has the protocol. Thread-safe. */
+/**
+ * One process of a test node, from its start to its exit, and the pipes that carry its commands and
+ * replies. {@code NodeMain} describes the protocol. Thread-safe.
+ */
 final class NodeProcess {
   private static final int FIRST_PAUSE_MS = 5;
   private static final int LONGEST_PAUSE_MS = 100;
@@ -87,7 +90,7 @@ final class NodeProcess {
     }
   }
 
-  /** Has the node shut down, and waits for its end. */
+  /** Requests a controlled shutdown of the node, and waits until its process has exited. */
   void stop(Duration timeout) {
     Future<Reply> unused = send("stop");
     try {

@@ -19,7 +19,9 @@ final class Ports implements AutoCloseable {
 
   private final List<Socket> held = new ArrayList<>();
 
-  /** Called once. */
+  /**
+   * Reserves the given number of free loopback ports, and returns them. It may be called only once.
+   */
   List<Integer> reserve(int count) throws IOException {
     for (int i = 0; i < count; i++) {
       Socket socket = new Socket();

@@ -56,7 +56,7 @@ public final class TestCluster implements AutoCloseable {
     return builder().nodes(nodes).start();
   }
 
-  /** For a cluster with topics, settings, TLS or SASL. */
+  /** Returns a builder for a cluster with topics, settings, TLS or SASL. */
   public static Builder builder() {
     return new Builder();
   }
@@ -124,7 +124,10 @@ public final class TestCluster implements AutoCloseable {
     return config;
   }
 
-  /** As {@link #clientConfig()}, for another {@linkplain Builder#user user} than the first. */
+  /**
+   * Returns a new, mutable map with the settings that a client needs to connect as the given
+   * {@linkplain Builder#user user}.
+   */
   public Map<String, Object> clientConfig(String user) {
     Map<String, Object> config = clientConfig();
     config.put("sasl.jaas.config", security.login(user));
@@ -180,14 +183,17 @@ public final class TestCluster implements AutoCloseable {
     return node(Integer.parseInt(callAll("leader", topic, partition, ids(reachable()))));
   }
 
-  /** The coordinator of a group. Waits for the group, and as {@link #leader} does. */
+  /**
+   * Returns the coordinator of a group. Waits until the group exists and its coordinator is not
+   * down, paused or isolated.
+   */
   public TestNode coordinator(String group) {
     return node(Integer.parseInt(callAny("coordinator", group, ids(reachable()))));
   }
 
   /**
-   * The coordinator of a transactional id, also before a producer has used it. Waits as {@link
-   * #leader} does.
+   * Returns the coordinator of a transactional ID, even before a producer has used the ID. Waits
+   * for a coordinator that is not down, paused or isolated.
    */
   public TestNode transactionCoordinator(String transactionalId) {
     return node(
@@ -290,7 +296,10 @@ public final class TestCluster implements AutoCloseable {
     return timeout.compareTo(START_TIMEOUT) > 0 ? timeout : START_TIMEOUT;
   }
 
-  /** Without a quorum, no node can join. */
+  /**
+   * Waits until all reachable nodes have joined the cluster. Returns at once if they are not a
+   * majority, because no node can join without a quorum.
+   */
   void awaitBrokers() {
     List<TestNode> reachable = reachable();
     if (2 * reachable.size() > nodes.size()) {
@@ -324,7 +333,7 @@ public final class TestCluster implements AutoCloseable {
     return reachable().get(0).call(words);
   }
 
-  /** Returns the last node's result. */
+  /** Runs a command on each reachable node in turn, and returns the last node's result. */
   private String callAll(Object... words) {
     String result = "";
     for (TestNode node : reachable()) {
@@ -387,7 +396,10 @@ public final class TestCluster implements AutoCloseable {
       return this;
     }
 
-    /** Sets the limit of each wait, by default a minute. Nodes get at least two to start. */
+    /**
+     * Sets the timeout of each operation that waits for the cluster, by default one minute. Nodes
+     * always get at least two minutes to start.
+     */
     public Builder timeout(Duration limit) {
       if (limit.isNegative() || limit.isZero()) {
         throw new IllegalArgumentException("The timeout must be positive.");

@@ -10,7 +10,10 @@ public final class TestClusterException extends RuntimeException {
     super(message, cause);
   }
 
-  /** Keeps the thread's interrupt, which a test framework sends when a test takes too long. */
+  /**
+   * Wraps a failure of the test cluster. For an interruption it restores the thread's interrupt
+   * flag, which a test framework sets when a test takes too long.
+   */
   static TestClusterException of(Exception cause) {
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();

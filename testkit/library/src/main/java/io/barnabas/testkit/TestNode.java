@@ -140,8 +140,8 @@ public final class TestNode {
   }
 
   /**
-   * Waits until requests have met all faults of {@link #failNextRequests} and {@link
-   * #dropNextResponses}. Without this, a test also passes if its requests go to another node.
+   * Waits until all faults injected by {@link #failNextRequests} and {@link #dropNextResponses}
+   * have hit a request. Without this check, a test also passes if its requests go to another node.
    */
   public void awaitFaultsHit() {
     call("check-faults");
@@ -152,7 +152,10 @@ public final class TestNode {
     history.add(id(), fault);
   }
 
-  /** Ends the node's faults, and starts it if it is down. Then waits as {@link #restart} does. */
+  /**
+   * Removes the node's faults, and starts it if it is down. Then waits until it has joined the
+   * cluster, unless too few nodes run for a quorum.
+   */
   public void heal() {
     endFaults();
     cluster.awaitBrokers();
@@ -192,7 +195,10 @@ public final class TestNode {
     return life.call(cluster.timeout(), words);
   }
 
-  /** Java itself can send only the signals that end a process. */
+  /**
+   * Sends the named signal to the node with the shell's {@code kill}, because Java itself can send
+   * only the signals that end a process.
+   */
   private void signal(String name) {
     if (!isRunning()) {
       throw new TestClusterException(this + " has no process: restart it first.");

@@ -77,7 +77,7 @@ final class Workspace implements AutoCloseable {
       Process process = builder.start();
       processes.add(process);
       tellReaper();
-      // The system may give the id to another process.
+      // Remove the process from the cleanup list when it exits, because its ID may be reused.
       CompletableFuture<?> unused = process.onExit().thenRun(this::tellReaper);
       return process;
     } finally {
@@ -134,7 +134,7 @@ final class Workspace implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** Returns when the processes and the directory are gone. */
+  /** Kills all processes, deletes the directory, and waits until both are gone. */
   @Override
   public void close() {
     lock.lock();

@@ -27,7 +27,10 @@ import java.util.regex.Pattern;
  * clients. The cluster's ACLs then decide what these may do. Thread-safe.
  */
 public final class AccessControl implements AutoCloseable {
-  /** Marks the polls of a page that is not in use. They do not extend the session. */
+  /**
+   * The request header with which an idle browser page marks its polls, so that they do not extend
+   * the session.
+   */
   private static final String UNATTENDED_HEADER = "x-barnabas-unattended";
 
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -41,7 +44,10 @@ public final class AccessControl implements AutoCloseable {
   private final Workers checks;
   private final Signal closed;
 
-  /** Browsers send a cookie to all ports of a host, which may have several nodes. */
+  /**
+   * The session cookie's name. It includes the node ID, because browsers send a cookie to all ports
+   * of a host, which may run several nodes.
+   */
   private final String cookieName;
 
   private final Pattern cookie;
@@ -68,8 +74,8 @@ public final class AccessControl implements AutoCloseable {
   }
 
   /**
-   * Whether the console is served under this name. By DNS rebinding, any web page can make a
-   * browser send requests here, but only under that page's own name.
+   * Returns whether the console accepts this name in a Host header. This prevents DNS rebinding, by
+   * which a web page can make a browser send requests here under that page's own name.
    */
   public boolean knowsHost(String name) {
     return !name.isEmpty()
@@ -78,19 +84,24 @@ public final class AccessControl implements AutoCloseable {
             || Peer.literal(name).isPresent());
   }
 
-  /** The same refusal with the console's code. */
+  /**
+   * Converts a failed sign-in into an API error: 429 if attempts are rate-limited, otherwise 401.
+   */
   public static ApiException refusal(SignInException reason) {
     return new ApiException(
         reason.isLimited() ? Code.TOO_MANY_REQUESTS : Code.SIGN_IN_REQUIRED,
         String.valueOf(reason.getMessage()));
   }
 
-  /** The access of one request. */
+  /** Creates the object that authenticates and authorizes one HTTP request. */
   public Visit visit(Request request, Reply reply) {
     return new Visit(request, reply);
   }
 
-  /** For the request's thread. Its methods throw an {@link ApiException} that says what to do. */
+  /**
+   * The authentication and authorization of one HTTP request. Only the request's thread may use it.
+   * Its methods throw an {@link ApiException} that tells the user what to do.
+   */
   public final class Visit {
     private final Request request;
     private final Reply reply;
@@ -108,12 +119,18 @@ public final class AccessControl implements AutoCloseable {
       return cluster.authenticator().map(SaslLogins::methods);
     }
 
-    /** Known after {@link #identify} or {@link #signIn}. */
+    /**
+     * Returns the authenticated user's name. It is empty for anonymous requests, and before {@link
+     * #identify} or {@link #signIn}.
+     */
     public Optional<String> user() {
       return login.map(Login::user);
     }
 
-    /** Whose share of the workers the request takes. Follows {@link #identify}. */
+    /**
+     * Returns the key by which worker threads are shared fairly: the user's principal, or the
+     * client's address if it is anonymous. Call it after {@link #identify}.
+     */
     public String owner() {
       return user().map(name -> "User:" + name).orElseGet(peer::host);
     }
@@ -161,7 +178,10 @@ public final class AccessControl implements AutoCloseable {
       setCookie("; Max-Age=0");
     }
 
-    /** Without a Path, the cookie goes to the API alone, also under a proxy's prefix. */
+    /**
+     * Sets the session cookie. It has no Path attribute, so browsers send it only to the API, even
+     * under a proxy's path prefix.
+     */
     private void setCookie(String value) {
       String secure = peer.isEncrypted() ? "; Secure" : "";
       reply.addHeader(
@@ -184,7 +204,8 @@ public final class AccessControl implements AutoCloseable {
     }
 
     private Login check(SaslLogins authenticator, Credentials credentials) throws IOException {
-      // A client without attempts must not fill the workers' queue.
+      // Check the rate limit before queueing, so that a client with no attempts left cannot fill
+      // the workers' queue.
       attempts.chargeAttempt(peer.address(), credentials);
       attempts.refund(peer.address(), credentials);
       List<Login> accepted = new ArrayList<>();
@@ -219,7 +240,9 @@ public final class AccessControl implements AutoCloseable {
       }
     }
 
-    /** Refuses unless the request may use endpoints of this kind. Follows {@link #identify}. */
+    /**
+     * Throws unless the request may use endpoints of this kind. Call it after {@link #identify}.
+     */
     public void require(Kind kind) {
       if (login.isPresent()) {
         return;
@@ -258,7 +281,10 @@ public final class AccessControl implements AutoCloseable {
     }
   }
 
-  /** Closes the idle clients. The process is about to end. */
+  /**
+   * Stops the periodic cleanup and closes the idle Kafka clients. Clients in use stay open, because
+   * the process is about to end.
+   */
   @Override
   public void close() {
     closed.close();

@@ -4,9 +4,9 @@ import io.barnabas.console.endpoint.Endpoint.Kind;
 import java.util.Set;
 
 /**
- * What the operator has decided about the console.
- *
- * @param hostNames in lower case; IP addresses and localhost need not be among them
+ * The operator's settings for access to the web console.
+ * @param hostNames the accepted host names in lower case; IP addresses and localhost need not be
+ * among them
  * @param anonymousKinds what other machines may do if the cluster has no authentication
  * @param hasTls whether the HTTP listener has TLS
  * @param allowsPlaintextSignIn whether other machines may send credentials without TLS

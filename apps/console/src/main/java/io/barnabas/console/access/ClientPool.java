@@ -18,7 +18,10 @@ import java.util.function.Predicate;
  * requests with the same settings, which include the credentials. Thread-safe.
  */
 final class ClientPool {
-  /** More than there are requests at a time, so that some clients are always idle. */
+  /**
+   * The most users whose Kafka clients are cached. It exceeds the number of concurrent requests, so
+   * an idle entry can always be evicted.
+   */
   static final int MAX_USERS = 16;
 
   static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -29,7 +32,9 @@ final class ClientPool {
   private final World world;
   private final Monitor monitor;
 
-  /** The least recently used one first. */
+  /**
+   * The cached Kafka clients by their settings, least recently used first. Guarded by the monitor.
+   */
   private final SequencedMap<Map<String, String>, Entry> bySettings = new LinkedHashMap<>();
 
   ClientPool(World world) {
@@ -37,7 +42,10 @@ final class ClientPool {
     monitor = world.threads().newMonitor();
   }
 
-  /** The clients for a route, to be given back. */
+  /**
+   * Returns the shared Kafka clients for a route, and creates them if necessary. The caller must
+   * return them with {@link #giveBack}.
+   */
   UserClients borrow(Route route) {
     if (!monitor.locked(() -> bySettings.containsKey(route.settings()))) {
       requireReachable(route);
@@ -59,7 +67,10 @@ final class ClientPool {
     return clients;
   }
 
-  /** Kafka's clients would try for long, and then only say that the time ran out. */
+  /**
+   * Throws at once if the route's broker accepts no TCP connection. Kafka's clients would retry for
+   * a long time and then report only a timeout.
+   */
   private void requireReachable(Route route) {
     try {
       world.network().connect(route.broker(), CONNECT_LIMIT_NANOS).close();

@@ -58,7 +58,10 @@ final class ClientSecurity {
     };
   }
 
-  /** A string of a JAAS configuration. No character of a name or password can end it. */
+  /**
+   * Quotes and escapes text for a JAAS configuration, so that no character of a name or password
+   * can end the string.
+   */
   static String quoted(String text) {
     return '"'
         + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r")
@@ -66,10 +69,10 @@ final class ClientSecurity {
   }
 
   /**
-   * Trusts what the listener trusts, or else what the JDK does, and the listener's own chain.
-   *
+   * Returns TLS client settings that trust the listener's own certificate chain and its trust
+   * store, or the JDK's if it has none.
    * @param isOwnSocket whether the clients connect only to this node, at an address that is not in
-   *     its certificate. They then take no other certificate than the node's own
+   * its certificate. They then trust only the node's own certificate
    */
   static Map<String, String> tls(TlsEngines listener, boolean isOwnSocket) {
     try {
@@ -100,7 +103,10 @@ final class ClientSecurity {
     }
   }
 
-  /** Sorted, because clients are shared between requests with equal settings. */
+  /**
+   * Encodes the certificates as PEM text in sorted order, because Kafka clients are shared only
+   * between requests with equal settings.
+   */
   private static String pem(List<Certificate> certificates) throws GeneralSecurityException {
     Set<String> blocks = new TreeSet<>();
     for (Certificate each : certificates) {

@@ -10,19 +10,20 @@ import java.util.OptionalInt;
  * method throws an ApiException if the console cannot be used.
  */
 public interface Cluster {
-  /** The node that serves the console; empty if {@code dev} does. */
+  /**
+   * Returns the ID of the node that serves the console, or empty if {@code barnabas dev} serves it.
+   */
   OptionalInt nodeId();
 
-  /** Empty while it is unknown. */
+  /** Returns the cluster ID, or empty if it is not known yet. */
   Optional<String> id();
 
-  /** Empty if the cluster has no authentication. */
+  /** Returns the checker of users' credentials, or empty if the cluster has no authentication. */
   Optional<SaslLogins> authenticator();
 
   /**
-   * The way for one request's clients.
-   *
-   * @param login empty only if there is no authenticator
+   * Returns the broker address and the settings for the Kafka clients of one request.
+   * @param login the signed-in user; empty only if the cluster has no authentication
    */
   Route route(Optional<Login> login, Peer peer);
 }

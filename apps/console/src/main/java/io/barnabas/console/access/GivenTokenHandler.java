@@ -10,12 +10,18 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
 import org.apache.kafka.common.security.oauthbearer.internals.secured.BasicOAuthBearerToken;
 
-/** Gives a Kafka client the token that its user has signed in with. Kafka makes it by name. */
+/**
+ * A SASL callback handler that gives a Kafka client the OAuth token with which the console's user
+ * signed in. Kafka instantiates it by class name.
+ */
 public final class GivenTokenHandler implements AuthenticateCallbackHandler {
   /** The JAAS option that holds the token. */
   static final String OPTION = "token";
 
-  /** There is no newer token to fetch, so the client need not try. Brokers know the real end. */
+  /**
+   * The expiry time that is reported to the Kafka client. It is far in the future, because the
+   * token cannot be refreshed; brokers check the real expiry.
+   */
   private static final long END_MS = Long.MAX_VALUE / 2;
 
   private String token = "";

@@ -35,9 +35,8 @@ public final class NodeCluster implements Cluster {
   private final Optional<String> onlyListener;
 
   /**
-   * Follows a node that may still be starting.
-   *
-   * @param onlyListener the listener that the operator has chosen, in capitals
+   * Creates the view of the cluster for a node that may still be starting.
+   * @param onlyListener the value of {@code console.listener.name} in upper case, if it is set
    */
   public NodeCluster(NodeSettings settings, NodeWatch watch, Optional<String> onlyListener) {
     this.settings = settings;
@@ -140,7 +139,10 @@ public final class NodeCluster implements Cluster {
                 .orElse(Map.of()));
   }
 
-  /** Brokers see the address of this node, so they would apply ACLs to the wrong host. */
+  /**
+   * Throws if the user's ACLs are restricted by host. Brokers see the console's requests as coming
+   * from this node, so they would apply such ACLs to the wrong address.
+   */
   private void requireNoHostBypass(ClusterImage image, Optional<Login> login, Peer peer) {
     String principal =
         login.map(it -> "User:" + it.user()).orElse(KafkaPrincipal.ANONYMOUS.toString());
@@ -155,7 +157,10 @@ public final class NodeCluster implements Cluster {
     }
   }
 
-  /** For a node that is only a controller, of a cluster whose listeners are all open. */
+  /**
+   * Returns a route to the brokers' PLAINTEXT listeners. It is used on a controller-only node of a
+   * cluster without authentication.
+   */
   private Route toBrokers(ClusterImage image, Peer peer) {
     List<InetSocketAddress> brokers =
         image.brokers().values().stream()
@@ -179,8 +184,9 @@ public final class NodeCluster implements Cluster {
   }
 
   /**
-   * A container often cannot reach the address that it advertises. A cluster's only broker tells
-   * the console the address that it has connected to, so the console needs no other.
+   * Returns the local address to which a listener is bound, for the console of a cluster's only
+   * broker. A container often cannot reach its advertised address, and such a broker reports to the
+   * console the address that it connected to.
    */
   private InetSocketAddress bound(NodeParts node, Endpoint endpoint) {
     int index =

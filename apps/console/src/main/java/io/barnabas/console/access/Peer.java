@@ -37,7 +37,7 @@ public record Peer(InetAddress address, boolean isProxied, boolean isEncrypted) 
         || literal(name).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
-  /** The address that the text is; empty if it is a name. Looks nothing up. */
+  /** Parses the text as an IP address without a DNS lookup. Returns empty if it is a host name. */
   static Optional<InetAddress> literal(String text) {
     try {
       return Optional.of(InetAddress.ofLiteral(text));

@@ -17,9 +17,15 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of one request. It takes each only when the handler asks, and then gives it back. */
+/**
+ * Provides the Kafka clients for one console request. It borrows each from the pool when the
+ * handler first needs it, and returns them when it is closed.
+ */
 public final class RequestCaller implements Caller, AutoCloseable {
-  /** Of the console's heap. Two searches and an export run at a time, beside the views. */
+  /**
+   * The percentage of the console's heap share for one search or export. Two searches and an export
+   * may run at a time, beside the views.
+   */
   private static final int PERCENT = 15;
 
   /** Enough for a batch of the default limit of 1 MiB, decompressed. */
@@ -32,7 +38,10 @@ public final class RequestCaller implements Caller, AutoCloseable {
       Math.clamp(
           SharedDeclarations.CONSOLE.bytes() / 100 * PERCENT, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
 
-  /** Both end before the browser gives up. */
+  /**
+   * The longer client timeouts for slow admin operations. Both expire before the browser's own
+   * timeout.
+   */
   private static final Map<String, String> PATIENCE =
       Map.of("request.timeout.ms", "25000", "default.api.timeout.ms", "55000");
 

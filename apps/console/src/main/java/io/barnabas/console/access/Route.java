@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * How the Kafka clients of one user and browser reach the cluster.
- *
- * @param broker the one to ask first
- * @param settings of those clients, with the user's secrets
+ * The address and settings with which the Kafka clients of one console user and browser reach the
+ * cluster.
+ * @param broker the broker to contact first
+ * @param settings the client settings, including the user's secrets
  */
 public record Route(InetSocketAddress broker, Map<String, String> settings) {
   public Route {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 final class Sessions {
   static final int MAX_SESSIONS = 128;
 
-  /** One user cannot displace the sessions of all others. */
+  /** The most sessions of one user, so that one user cannot evict the sessions of all others. */
   static final int MAX_OF_ONE_USER = 8;
 
   static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(30);
@@ -35,14 +35,17 @@ final class Sessions {
   private final World world;
   private final Mutex lock = new Mutex();
 
-  /** The least recently used one first. */
+  /** The sessions by ID, least recently used first. Guarded by the lock. */
   private final SequencedMap<String, Session> byId = new LinkedHashMap<>();
 
   Sessions(World world) {
     this.world = world;
   }
 
-  /** Returns the new session's id, which cannot be guessed. */
+  /**
+   * Creates a session for a signed-in user, evicting an old one if a limit is reached. Returns its
+   * random, unguessable ID.
+   */
   String begin(Login login) {
     byte[] random = new byte[ID_BYTES];
     world.randomness().nextBytes(random);
@@ -64,7 +67,10 @@ final class Sessions {
     });
   }
 
-  /** The login of a session, which counts as used; empty if there is no such session any more. */
+  /**
+   * Returns a session's login and resets its idle timer. Returns empty if the session does not
+   * exist or has expired.
+   */
   Optional<Login> use(String id) {
     long nowNanos = world.clock().nanoTime();
     return lock.locked(() -> {
@@ -77,7 +83,10 @@ final class Sessions {
     });
   }
 
-  /** As {@link #use}, but the session stays idle. */
+  /**
+   * Returns a session's login without resetting its idle timer. Returns empty if the session does
+   * not exist or has expired.
+   */
   Optional<Login> find(String id) {
     long nowNanos = world.clock().nanoTime();
     return lock.locked(() -> Optional.ofNullable(byId.get(id)))
@@ -85,7 +94,10 @@ final class Sessions {
         .map(Session::login);
   }
 
-  /** Notes that the session's credentials were checked again. */
+  /**
+   * Replaces a session's login after its credentials were verified again, without extending the
+   * session.
+   */
   void renew(String id, Login login) {
     lock.locked(() ->
         byId.computeIfPresent(id, (_, old) -> new Session(login, old.beganNanos(), old.usedNanos()))

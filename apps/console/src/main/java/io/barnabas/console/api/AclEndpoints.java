@@ -18,13 +18,19 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 
-/** The ACLs, and what a change of them would take away. */
+/**
+ * The API endpoints that list, create and delete ACLs, and preview which access a change would
+ * remove.
+ */
 final class AclEndpoints {
   private AclEndpoints() {}
 
   record AclSearch(Optional<String> user, Optional<String> search) {}
 
-  /** The settings are empty without DescribeConfigs on the cluster. */
+  /**
+   * The matching ACLs and the authorizer's settings. The settings have strict defaults if the user
+   * lacks DescribeConfigs on the cluster.
+   */
   record AclList(
       List<Acl> acls,
       int total,
@@ -32,7 +38,10 @@ final class AclEndpoints {
       List<String> superUsers,
       boolean allowsWithoutAcl) {}
 
-  /** A topic, a group, or with neither the cluster. */
+  /**
+   * The resource whose allowed operations are requested: a topic, a group, or the cluster if both
+   * are empty.
+   */
   record Resource(Optional<String> topic, Optional<String> group) {}
 
   record PresetChoice(String program, String user, Optional<String> host, Optional<String> name) {}
@@ -120,7 +129,10 @@ final class AclEndpoints {
                 .rules(Acl.principalOf(input.user()), input.host().orElse("*"), input.name())));
   }
 
-  /** The caller as the ACLs see it: the console's clients connect from the node's address. */
+  /**
+   * Returns the principal and host against which brokers check the caller's ACLs. The host is this
+   * node's address, from which the console's clients connect.
+   */
   private static Subject subject(Caller caller) {
     String principal = "User:" + caller.user().orElse("ANONYMOUS");
     String clientId = caller.clientProperties().getProperty("client.id");

@@ -38,7 +38,10 @@ final class ChangeEndpoints {
 
   record Deletion(String topic, Uuid id) {}
 
-  /** As the options of {@code barnabas topics trim}. */
+  /**
+   * The input for previewing the deletion of a topic's oldest records. The components match the
+   * options of {@code barnabas topics trim}.
+   */
   record WantedTrim(String topic, String before, List<Integer> partitions) {}
 
   record ConfirmedTrim(String topic, Uuid id, List<TopicTrim.Cut> partitions) {}
@@ -49,7 +52,10 @@ final class ChangeEndpoints {
 
   record ConfirmedSettings(String topic, Uuid id, List<SettingsChange.Change> changes) {}
 
-  /** As the options of {@code barnabas groups reset}. */
+  /**
+   * The input for previewing a reset of a group's offsets. The components match the options of
+   * {@code barnabas groups reset}.
+   */
   record WantedOffsets(
       String group, List<String> topics, Optional<String> to, OptionalLong shiftBy) {}
 

@@ -11,11 +11,14 @@ import io.barnabas.reports.clients.ClientsReport;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** The clients of the last hour. */
+/** The API endpoint that lists the Kafka clients seen in the last hour. */
 final class ClientEndpoints {
   private ClientEndpoints() {}
 
-  /** Each filter may be repeated. */
+  /**
+   * The query parameters that filter the list of clients. The client, host and topic may each be
+   * repeated.
+   */
   record ClientFilter(
       List<String> client,
       List<String> host,
@@ -35,7 +38,10 @@ final class ClientEndpoints {
             ClientEndpoints::list));
   }
 
-  /** The busiest clients of the nodes that respond, for the effect of a change. */
+  /**
+   * Returns the busiest clients that the responding nodes report, to preview which clients a change
+   * of ACLs, users or quotas affects.
+   */
   static List<ClientView> known(Caller caller) {
     return ClientsView.read(caller.reports(), ClientsQuery.all()).clients();
   }

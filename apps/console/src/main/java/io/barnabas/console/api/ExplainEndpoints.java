@@ -31,7 +31,10 @@ final class ExplainEndpoints {
 
   record ExplainedClient(String client) {}
 
-  /** See {@link EventFilter}. */
+  /**
+   * The query parameters that select cluster events. Except for the limit, they become an {@link
+   * EventFilter}.
+   */
   record EventSelection(
       Optional<EventSubject> subject,
       Optional<String> topic,

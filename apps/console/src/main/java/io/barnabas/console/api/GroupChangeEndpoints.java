@@ -11,9 +11,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 
-/** Deletes groups and redrives queues, each with a part of its preview's result as the input. */
+/**
+ * The API endpoints that delete groups and redrive dead letters. Each change takes part of its
+ * preview's result as input.
+ */
 final class GroupChangeEndpoints {
-  /** Leaves the request time for a record or a response that takes long. */
+  /**
+   * How long one redrive request keeps sending dead letters. It is well below the request's time
+   * limit, to allow for a slow record or response.
+   */
   private static final long REDRIVE_STEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   record DeletedGroup(String group, String state) {}

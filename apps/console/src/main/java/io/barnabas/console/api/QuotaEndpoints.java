@@ -17,7 +17,9 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
-/** The quotas of users, client ids and addresses. */
+/**
+ * The API endpoints that list, preview and change the quotas of users, client IDs and addresses.
+ */
 final class QuotaEndpoints {
   private QuotaEndpoints() {}
 
@@ -29,7 +31,10 @@ final class QuotaEndpoints {
    */
   record EntityPart(String type, Optional<String> name) {}
 
-  /** The values are texts, so that large ones stay exact. */
+  /**
+   * The quotas of one entity. The values are strings, so that large numbers stay exact in
+   * JavaScript.
+   */
   record EntityQuotas(List<EntityPart> entity, Map<String, String> quotas) {
     static EntityQuotas of(Quotas quotas) {
       List<EntityPart> parts = new ArrayList<>();

@@ -29,7 +29,10 @@ final class RecordEndpoints {
   private static final int DEFAULT_FIELD_BYTES = 2 << 10;
   private static final long DEFAULT_SCAN_BYTES = 256 << 20;
 
-  /** The keys that choose records are named after the options of {@code barnabas consume}. */
+  /**
+   * The input of a search for one page of records. The components that select records are named
+   * after the options of {@code barnabas consume}.
+   */
   record Search(
       String topic,
       List<Integer> partition,

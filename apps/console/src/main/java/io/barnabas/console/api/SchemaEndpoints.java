@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Shows subjects, and tries out new versions. A subject's name may be any text, so no path has it.
+ * The API endpoints that show schema subjects and check new versions for compatibility. Subject
+ * names are never in the URL path, because they may be any text.
  */
 final class SchemaEndpoints {
   private static final int DEFAULT_SUBJECTS = 50;
@@ -33,9 +34,8 @@ final class SchemaEndpoints {
       List<SchemaText.Reference> references) {}
 
   /**
-   * The outcome of a trial.
-   *
-   * @param changes from the latest version
+   * The result of checking a candidate schema for compatibility.
+   * @param changes the differences from the subject's latest version
    */
   record TrialResult(@Json.Inline Subjects.Verdict verdict, List<SchemaDiff.Line> changes) {}
 

@@ -12,7 +12,7 @@ import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Optional;
 
-/** The users that authenticate with SCRAM. */
+/** The API endpoints that list, create and delete SCRAM users. */
 final class UserEndpoints {
   private UserEndpoints() {}
 

@@ -19,16 +19,19 @@ public interface Caller {
 
   World world();
 
-  /** Shared by the user's requests. */
+  /** Returns the admin client that the user's requests share. The handler must not close it. */
   Admin admin();
 
   /**
-   * Shared too. Waits long for a response, which a change of many partitions needs, and so also for
-   * a silent node.
+   * Returns a shared admin client with long timeouts, as changes of many partitions need. It
+   * therefore also waits long for an unresponsive node.
    */
   Admin patientAdmin();
 
-  /** Shared by the user's requests. */
+  /**
+   * Returns the client for nodes' diagnostic reports that the user's requests share. The handler
+   * must not close it.
+   */
   Reports reports();
 
   /** A new copy of the settings for a producer, a consumer or a NodeClient of this user. */
@@ -37,12 +40,18 @@ public interface Caller {
   /** The broker that the console asks first, under an id that no real node has. */
   Node anyBroker();
 
-  /** Asks that broker for its own view of the cluster. */
+  /**
+   * Returns a client that queries the console's first broker for that node's own view of the
+   * cluster.
+   */
   NodeProbe probe();
 
   /** The most heap that this request may hold at a time for records, fetched and found together. */
   long memoryBytes();
 
-  /** Counts the schemas that this request parses, until it ends. */
+  /**
+   * Returns the heap lease to which the schemas that this request parses are charged. It is
+   * released when the request ends.
+   */
   HeapLease schemaHeap();
 }

@@ -54,26 +54,35 @@ public record Endpoint<I extends Record, R extends Record>(
   /** The input of an endpoint that needs none. */
   public record NoInput() {}
 
-  /** Runs on a platform thread of its own, and may block. It must end within a minute. */
+  /**
+   * The code behind an endpoint. It runs on a platform thread of its own and may block, but must
+   * end within a minute.
+   */
   public sealed interface Action<I, R> {}
 
-  /** Gives one result. */
+  /** An endpoint action that returns a single JSON result. */
   @FunctionalInterface
   public non-sealed interface Handler<I, R> extends Action<I, R> {
     R handle(Caller caller, I input) throws IOException;
   }
 
-  /** A handler that holds records in the heap for long. It takes turns with the exports. */
+  /**
+   * A handler that keeps records in the heap for a long time. It shares one worker thread with the
+   * exports.
+   */
   @FunctionalInterface
   public interface Transfer<I, R> extends Handler<I, R> {}
 
   /**
-   * Gives any number of results, which are sent as JSON lines. A file is not parsed by the browser,
-   * so its 64-bit numbers stay numbers, as in the output of the commands.
+   * An endpoint action that streams any number of results as a JSON lines download. The browser
+   * does not parse the file, so 64-bit numbers stay numbers, as in the commands' output.
    */
   @FunctionalInterface
   public non-sealed interface Exporter<I, R> extends Action<I, R> {
-    /** A failure before the first line is an error response. A later one breaks the download. */
+    /**
+     * Writes the results as lines. A failure before the first line becomes an error response, and a
+     * later one aborts the download.
+     */
     void export(Caller caller, I input, Lines<R> lines) throws IOException;
   }
 
@@ -81,9 +90,8 @@ public record Endpoint<I extends Record, R extends Record>(
   @FunctionalInterface
   public interface Lines<R> {
     /**
-     * Waits while the client does not read.
-     *
-     * @throws IOException if the client has gone
+     * Sends one line of the export, and blocks while the HTTP client is not reading.
+     * @throws IOException if the client has disconnected
      */
     void write(R line) throws IOException;
   }
@@ -118,7 +126,7 @@ public record Endpoint<I extends Record, R extends Record>(
     return new Endpoint<>(Method.GET, path, Kind.RECORDS, summary, input, line, exporter);
   }
 
-  /** A change whose input is in the path and the body. */
+  /** Declares a POST endpoint that changes the cluster. Its input is in the path and the body. */
   public static <I extends Record, R extends Record> Endpoint<I, R> post(
       String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
     return new Endpoint<>(Method.POST, path, Kind.CHANGES, summary, input, result, handler);
@@ -130,7 +138,7 @@ public record Endpoint<I extends Record, R extends Record>(
     return post(path, summary, input, result, handler);
   }
 
-  /** A change that can be repeated, whose input is in the path and the body. */
+  /** Declares a PUT endpoint for an idempotent change. Its input is in the path and the body. */
   public static <I extends Record, R extends Record> Endpoint<I, R> put(
       String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
     return new Endpoint<>(Method.PUT, path, Kind.CHANGES, summary, input, result, handler);

@@ -13,7 +13,10 @@ import javax.management.MBeanServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the MBeans in a server equal to a list that changes. For one thread at a time. */
+/**
+ * Registers and unregisters MBeans so that an MBean server matches a changing list. Not
+ * thread-safe.
+ */
 final class BeanRegistry {
   private static final Logger LOG = LoggerFactory.getLogger(BeanRegistry.class);
 
@@ -25,9 +28,8 @@ final class BeanRegistry {
   private final Map<Object, List<Bean>> registered = new HashMap<>();
 
   /**
-   * Begins without MBeans.
-   *
-   * @param heap bounds the MBeans, if clients decide their number
+   * Creates an empty registry.
+   * @param heap limits the memory of the MBeans, where clients determine their number
    */
   BeanRegistry(MBeanServer server, Optional<HeapAllowance> heap) {
     this.server = server;
@@ -64,7 +66,10 @@ final class BeanRegistry {
     registered.values().forEach(beans -> beans.forEach(Bean::tick));
   }
 
-  /** The server has the text of a name twice. */
+  /**
+   * Estimates the heap that the MBeans use. Each name counts twice, because the MBean server stores
+   * it twice.
+   */
   private static long bytesOf(List<Bean> beans) {
     return beans.stream()
         .mapToLong(it -> BEAN_BYTES + 2L * it.objectName().getCanonicalName().length())

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import javax.management.ObjectName;
 
 /**
- * The MBean of durations. The percentiles cover the last one to two minutes. As in Kafka, the other
- * attributes cover the time since the node's start. One thread ticks, others may read.
+ * An MBean with statistics of durations. The percentiles cover the last one to two minutes. As in
+ * Kafka, the other attributes cover the time since the node started. One thread calls {@link
+ * #tick}, and others may read.
  */
 class Histogram implements HistogramMBean, Bean {
   private static final double MILLISECOND_NANOS = 1e6;

@@ -23,7 +23,10 @@ import javax.management.MBeanServer;
  * counters, so no request updates them. A thread follows the topics, partitions and APIs in use.
  */
 public final class KafkaBeans {
-  /** The options of the JVM that begin with one of these start such an agent. */
+  /**
+   * The prefixes of the JVM options that start a JMX agent or a Java agent, which could read
+   * MBeans.
+   */
   private static final List<String> AGENTS =
       List.of("-Dcom.sun.management.jmxremote", "-javaagent:");
 

@@ -6,7 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import javax.management.ObjectName;
 
-/** The MBean of a count and its rates. One thread ticks, others may read. */
+/**
+ * An MBean with an event count and its mean and moving rates, like Kafka's meters. One thread calls
+ * {@link #tick}, and others may read.
+ */
 final class Meter implements MeterMBean, Bean {
   /** The time between two calls of {@link #tick}. */
   static final int TICK_SECONDS = 5;
@@ -22,7 +25,7 @@ final class Meter implements MeterMBean, Bean {
   private final MovingRate fiveMinutes;
   private final MovingRate fifteenMinutes;
 
-  /** A meter whose rates leave out what has been counted so far. */
+  /** Creates a meter whose rates exclude the events counted before now. */
   Meter(ObjectName objectName, BeanKind.Meter kind, Clock clock) {
     this(objectName, kind, clock, clock.nanoTime(), kind.count().getAsDouble());
   }

@@ -1,13 +1,13 @@
 package io.barnabas.console.jmx;
 
 /**
- * How fast a number grows. The last minutes count, and old growth counts less and less, as in
- * Kafka's rates. One thread ticks, others may read.
+ * An exponentially weighted moving average of a counter's growth per second, as in Kafka's
+ * one-minute rates. One thread calls {@link #tick}, and others may read.
  */
 final class MovingRate {
   private static final double SECONDS_PER_MINUTE = 60;
 
-  /** The part of the newest growth in the rate. */
+  /** The weight of the newest interval in the moving average, between 0 and 1. */
   private final double weight;
 
   private double last;
@@ -19,7 +19,10 @@ final class MovingRate {
     last = value;
   }
 
-  /** Takes the number as it is now. */
+  /**
+   * Updates the moving average with the counter's current value. It is called once per tick
+   * interval.
+   */
   void tick(double value) {
     double newest = (value - last) / Meter.TICK_SECONDS;
     perSecond = hasTicked ? perSecond + weight * (newest - perSecond) : newest;

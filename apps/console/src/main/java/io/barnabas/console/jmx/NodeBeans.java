@@ -38,7 +38,8 @@ final class NodeBeans {
           "ResponseSendTimeMs", "answer-send-time");
 
   /**
-   * Agents look for new MBeans only rarely, so these APIs have times before their first request.
+   * The APIs whose timing MBeans are registered before their first request, because monitoring
+   * agents rarely scan for new MBeans.
    */
   private static final List<String> FREQUENT = List.of("Produce", "Fetch", "Metadata");
 
@@ -167,7 +168,10 @@ final class NodeBeans {
             events + "ProcessingTimeMs", counters.durations("controller-processing-time")));
   }
 
-  /** A node has no network processors, so each listener appears to have one. */
+  /**
+   * Creates the socket-server-metrics MBean of a listener. A node has no network processors, so it
+   * always reports processor 0.
+   */
   private Bean listener(String listener) {
     ClientServer clients = parts.clients();
     return new MetricGroup(

@@ -4,7 +4,10 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.Durations;
 import java.util.concurrent.TimeUnit;
 
-/** The MBean of durations and of how often they occur. One thread ticks, others may read. */
+/**
+ * An MBean with statistics of durations and the rate at which they occur. One thread calls {@link
+ * #tick}, and others may read.
+ */
 final class Timer extends Histogram implements TimerMBean {
   private final Meter meter;
 

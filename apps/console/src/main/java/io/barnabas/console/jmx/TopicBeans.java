@@ -25,8 +25,7 @@ final class TopicBeans {
   private final Clock clock;
 
   /**
-   * Registers nothing.
-   *
+   * Creates the source of topic and partition MBeans, without registering any.
    * @param ofNode the node's metrics, of which some also exist by topic
    */
   TopicBeans(NodeParts parts, List<NodeMetric> ofNode, Clock clock) {
@@ -93,7 +92,10 @@ final class TopicBeans {
     return gauge("log:type=Log,name=" + name, id, type, value);
   }
 
-  /** As in Kafka, followers report 0, so that each partition counts once in the cluster. */
+  /**
+   * Creates a partition gauge that only the leader reports. As in Kafka, followers report 0, so
+   * that each partition counts once in the cluster.
+   */
   private Bean ofLeader(
       TopicIdPartition id, String name, Function<ReplicationHealth, Integer> value) {
     return gauge(
@@ -103,7 +105,10 @@ final class TopicBeans {
         it -> ReplicationHealth.of(it).map(value).orElse(0));
   }
 
-  /** Each read looks the replica up, because a repair or a move between disks replaces it. */
+  /**
+   * Creates a gauge for one replica. It looks the replica up on each read, because a repair or a
+   * move between disks replaces that object.
+   */
   private Bean gauge(
       String name, TopicIdPartition id, BeanKind.Gauge type, ToLongFunction<Replica> value) {
     return new Gauge(

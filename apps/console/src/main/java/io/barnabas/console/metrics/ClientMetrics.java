@@ -28,7 +28,7 @@ public final class ClientMetrics implements ClientMetricsReceiver {
 
   private static final int MAX_BYTES = 16 << 20;
 
-  /** Counted for each client, because a client without values takes memory, too. */
+  /** The bytes charged against the limit for each client, even if it has pushed no values. */
   static final int CLIENT_BYTES = 1_000;
 
   /**
@@ -47,7 +47,7 @@ public final class ClientMetrics implements ClientMetricsReceiver {
   private final int maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // These three fields are guarded by lock.
   private final Map<Uuid, Pushed> clients = new HashMap<>();
   private long bytes;
   private long omitted;
@@ -57,9 +57,8 @@ public final class ClientMetrics implements ClientMetricsReceiver {
   }
 
   /**
-   * Has no metrics yet.
-   *
-   * @param maxBytes of the page, for all clients together
+   * Creates an empty store of client metrics.
+   * @param maxBytes the most bytes that all clients' metrics together may add to the metrics page
    */
   ClientMetrics(Clock clock, int maxBytes) {
     this.clock = clock;
@@ -136,7 +135,10 @@ public final class ClientMetrics implements ClientMetricsReceiver {
     }
   }
 
-  /** One push while it is read. Samples with the same labels share these. */
+  /**
+   * Collects the samples of one metrics push while it is parsed. Samples with equal labels share
+   * one labels object.
+   */
   private static final class Reading {
     private final Map<String, String> ofClient;
     private final Predicate<String> isWanted;
@@ -151,7 +153,10 @@ public final class ClientMetrics implements ClientMetricsReceiver {
       ofClient = ClientNames.labels(client);
     }
 
-    /** Takes a sample unless it is there already, which Prometheus would refuse. */
+    /**
+     * Adds a sample unless it is unwanted or a duplicate, which Prometheus would reject. Returns
+     * false once the push has reached the limit of samples.
+     */
     boolean accept(String metric, Map<String, String> attributes, double value, boolean onlyGrows) {
       values++;
       if (!isWanted.test(metric)) {

@@ -13,7 +13,10 @@ final class ClientNames {
 
   private ClientNames() {}
 
-  /** {@code org.apache.kafka.producer.…} becomes {@code org_apache_kafka_producer_…}. */
+  /**
+   * Converts a client's metric name into a valid Prometheus name. Dots become underscores, and
+   * names outside {@code org.apache.kafka} get the prefix {@code client_}.
+   */
   static String metric(String name) {
     String allowed = allowed(name);
     return allowed.startsWith("org_apache_kafka_") ? allowed : "client_" + allowed;

@@ -30,7 +30,9 @@ record ClusterCounts(
     return of(controller, true);
   }
 
-  /** Does not iterate over the topics, so their counts are 0. */
+  /**
+   * Counts only the brokers, which is cheap. The topic and partition counts in the result are 0.
+   */
   static ClusterCounts ofBrokers(Controller controller) {
     return of(controller, false);
   }
@@ -54,7 +56,10 @@ record ClusterCounts(
         isActive, isActive ? brokers : List.of(), active, topics, offline, partitions, imbalanced);
   }
 
-  /** Adds the rows of a topic, and returns its imbalanced partitions. */
+  /**
+   * Adds a topic's partition count and its offline partitions to the lists. Returns how many of its
+   * partitions are not led by their preferred leader.
+   */
   private static int count(TopicImage topic, List<Row> topics, List<Row> offline) {
     int imbalanced = 0;
     Labels labels = Labels.NONE.andTopic(topic.name());

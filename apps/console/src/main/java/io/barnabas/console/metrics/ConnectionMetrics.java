@@ -13,7 +13,10 @@ import java.util.Map;
  * The connections of a node: their number, their clients' libraries and their waiting responses.
  */
 final class ConnectionMetrics {
-  /** Clients choose the names of their libraries, so the page takes only this many. */
+  /**
+   * The most client software names that get their own label value. Clients choose these names, so
+   * further ones are reported as "other".
+   */
   private static final int MAX_LIBRARIES = 100;
 
   private static final ClientSoftware OTHER = new ClientSoftware("other", "other");
@@ -96,7 +99,10 @@ final class ConnectionMetrics {
     }
   }
 
-  /** The libraries of the oldest connections keep their names, so new clients displace none. */
+  /**
+   * Counts the connections by listener and client software. Beyond the limit, the software of newer
+   * connections counts as "other", so that it displaces no existing series.
+   */
   private static Map<Library, Integer> libraries(List<Client> oldestFirst) {
     Map<Library, Integer> counts = new LinkedHashMap<>();
     for (Client client : oldestFirst) {

@@ -1,10 +1,10 @@
 package io.barnabas.console.metrics;
 
-/** Writes whole numbers without making objects. */
+/** Writes integers as ASCII digits into byte arrays, without allocating. */
 final class Digits {
   private Digits() {}
 
-  /** The bytes of a number, with its sign. */
+  /** Returns the number of characters in the value's decimal form, including a minus sign. */
   static int count(long value) {
     int count = value < 0 ? 2 : 1;
     for (long rest = value / 10; rest != 0; rest /= 10) {

@@ -11,7 +11,10 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class EarlyMetrics {
   private EarlyMetrics() {}
 
-  /** The state and the idle shares of a node. */
+  /**
+   * Returns the metrics for the broker state and for the idle ratios of network and request
+   * threads.
+   */
   public static List<NodeMetric> of(World world, NodeWatch watch) {
     IdleProcessors idle = new IdleProcessors(world.clock());
     String meaning = "Share of the processors that the node left idle within the last two minutes.";
@@ -39,15 +42,15 @@ public final class EarlyMetrics {
   }
 
   /**
-   * Kafka's threads for requests have an idle share. A node starts threads for each connection, so
-   * only the processors can keep requests waiting.
+   * Measures idle CPU time, as the substitute for Kafka's idle ratio of request handler threads. A
+   * node starts threads for each connection, so only a lack of CPU can keep requests waiting.
    */
   private static final class IdleProcessors {
     private final Clock clock;
     private final WindowBaseline<Long> recentIdleNanos;
     private final ReentrantLock lock = new ReentrantLock();
 
-    // Under the lock.
+    // These four fields are guarded by lock.
     private long readAtNanos;
     private long cpuNanos;
     private long unusedNanos;

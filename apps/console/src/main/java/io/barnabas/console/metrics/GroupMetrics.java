@@ -26,7 +26,10 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
  * nothing for each group or offset.
  */
 final class GroupMetrics {
-  /** A group's id is in each of its samples, and may have 32 KiB. */
+  /**
+   * The length at which a group ID is truncated in labels. An ID may have 32 KiB, and is repeated
+   * in each of the group's samples.
+   */
   private static final int MAX_ID_CHARACTERS = 512;
 
   /** Kafka counts only groups of the classic protocol under this name. */

@@ -3,8 +3,8 @@ package io.barnabas.console.metrics;
 import java.util.Locale;
 
 /**
- * The name of a metric of Apache Kafka, as its MBean has it: {@code kafka.server:type=…,name=…}.
- *
+ * The name of an Apache Kafka metric, in the parts of its MBean name: {@code
+ * kafka.server:type=…,name=…}.
  * @param domain such as {@code server}
  * @param type such as {@code ReplicaManager}
  * @param name such as {@code IsrShrinksPerSec}
@@ -27,14 +27,17 @@ public record KafkaName(String domain, String type, String name, String tags) {
     return name.endsWith(COUNTER);
   }
 
-  /** The name that the customary rules of jmx_exporter make of it. */
+  /** Returns the Prometheus name that the usual jmx_exporter rules give this metric. */
   String inPrometheus() {
     String ending = isCounter() ? "_total" : name.endsWith(SHARE) ? "_percent" : "";
     String stem = name.replace(COUNTER, "").replace(SHARE, "");
     return inPrometheus(stem + ending);
   }
 
-  /** The name that the rules of jmx-monitoring-stacks make of it. They keep the ending. */
+  /**
+   * Returns the Prometheus name that the rules of jmx-monitoring-stacks give this metric. They keep
+   * suffixes such as PerSec.
+   */
   String inMonitoringStacks() {
     return inPrometheus(name);
   }

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Map;
 
-/** The labels of a sample, as they are written. Several samples may share them. */
+/**
+ * The labels of a Prometheus sample, encoded as they appear in the text format. Several samples may
+ * share one instance.
+ */
 final class Labels {
   static final Labels NONE = new Labels(new byte[0]);
   private static final byte[] TOPIC = bytesOf("topic");
@@ -52,7 +55,10 @@ final class Labels {
     return new Labels(all);
   }
 
-  /** These labels and one more. Its value is left open before the last two bytes. */
+  /**
+   * Returns a copy of the encoded labels with one more label name appended. Space for its value is
+   * left before the closing quote and brace, for the caller to fill.
+   */
   private byte[] withCapacity(byte[] name, int valueBytes) {
     int kept = bytes.length == 0 ? 0 : bytes.length - 1;
     byte[] all = new byte[kept + name.length + valueBytes + MARKS];
@@ -79,7 +85,7 @@ final class Labels {
     return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
   }
 
-  /** The caller must not change the result. */
+  /** Returns the encoded labels without copying them. The caller must not change the array. */
   byte[] bytes() {
     return bytes;
   }

@@ -26,13 +26,16 @@ final class MetricText {
     this.target = target;
   }
 
-  /** Begins a metric. Its samples follow. */
+  /**
+   * Writes a metric's HELP and TYPE lines, and makes it the metric to which the following samples
+   * belong.
+   */
   void begin(String metric, MetricType type, String meaning) throws IOException {
     name = metric.getBytes(UTF_8);
     put("# HELP " + metric + " " + meaning + "\n# TYPE " + metric + " " + type.word() + "\n");
   }
 
-  /** A metric with one sample. */
+  /** Writes a complete metric that has one sample without labels. */
   void single(String metric, MetricType type, String meaning, double value) throws IOException {
     begin(metric, type, meaning);
     sample(Labels.NONE, value);
@@ -44,7 +47,10 @@ final class MetricText {
     samples(rows, column);
   }
 
-  /** One sample for each row. All long metrics share this loop, so the JVM compiles it early. */
+  /**
+   * Writes one sample of the current metric for each row, with the value in the given column. All
+   * large metrics share this loop, so that the JIT compiles it early.
+   */
   void samples(List<Row> rows, int column) throws IOException {
     for (Row row : rows) {
       sample(row.labels, row.values[column]);
@@ -77,7 +83,10 @@ final class MetricText {
     put(" " + inWords(value) + "\n");
   }
 
-  /** A sample of a summary: its sum or its count. */
+  /**
+   * Writes a sample under the current metric's name plus a suffix, such as a summary's {@code _sum}
+   * or {@code _count}.
+   */
   void part(String suffix, Labels labels, double value) throws IOException {
     byte[] whole = name;
     name = (new String(whole, UTF_8) + suffix).getBytes(UTF_8);

@@ -32,7 +32,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The page of metrics. It is written piece by piece, so its length costs no memory. Thread-safe.
+ * Writes the {@code /metrics} page in Prometheus's text format. The page is streamed, so its length
+ * costs no memory. Thread-safe.
  */
 public final class Metrics {
   private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -45,15 +46,14 @@ public final class Metrics {
   private final List<NodeMetric> early;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // These three fields are guarded by lock.
   private final RequestMetrics requests;
   private final WorkTimes work;
   private final QuorumMetrics quorum;
 
   /**
-   * Reads nothing yet.
-   *
-   * @param clients what clients have pushed
+   * Creates the metrics page without reading any values yet.
+   * @param clients the metrics that clients have pushed
    */
   public Metrics(World world, NodeSettings settings, NodeWatch watch, ClientMetrics clients) {
     this.world = world;
@@ -141,7 +141,10 @@ public final class Metrics {
     }
   }
 
-  /** The state and the load of the node. Both exist from the first moment of its start. */
+  /**
+   * Writes the metrics of the node's state, requests and disk I/O, which are available even while
+   * it is starting.
+   */
   private void node(MetricText text) throws IOException {
     for (NodeMetric each : early) {
       double value = each.value().getAsDouble();
@@ -188,7 +191,10 @@ public final class Metrics {
         text);
   }
 
-  /** Only the dashboards of jmx-monitoring-stacks read these, so the label has their spelling. */
+  /**
+   * Writes one gauge of the replica fetchers. Its label is spelled {@code clientid}, because only
+   * the dashboards of jmx-monitoring-stacks read it.
+   */
   private static void ofFetchers(String name, String meaning, double value, MetricText text)
       throws IOException {
     text.begin("kafka_server_replicafetchermanager_" + name, MetricType.GAUGE, meaning);
@@ -255,8 +261,8 @@ public final class Metrics {
   }
 
   /**
-   * The metrics of kafka_exporter that only one node may report, and the metrics of partitions
-   * without a leader.
+   * Writes the cluster-wide metrics that only the active controller reports: kafka_exporter's
+   * brokers and topics, and the offline partitions.
    */
   private static void cluster(ClusterCounts cluster, MetricText text) throws IOException {
     text.single(

@@ -30,9 +30,12 @@ public record NodeMetric(
         name, new BeanKind.Meter(eventType, TimeUnit.SECONDS, value), meaning, value);
   }
 
-  /** The names on the page: the customary one, and that of jmx-monitoring-stacks if it differs. */
+  /**
+   * Returns this metric's Prometheus names: the usual jmx_exporter name, and that of
+   * jmx-monitoring-stacks if it differs.
+   */
   List<String> namesInPrometheus() {
-    // Without the attribute, that name would stand for the meter's count.
+    // A rate needs the suffix, because the plain name would stand for the meter's count.
     boolean isRate = kind instanceof BeanKind.Meter && !name.isCounter();
     String second = name.inMonitoringStacks() + (isRate ? "_oneminuterate" : "");
     String first = name.inPrometheus();

@@ -10,9 +10,9 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /**
- * The metrics of Kafka's MBeans that have one value for the whole node. Dashboards add up the
- * cluster's faults, so only the active controller reports these. They take the average of the
- * cluster's sizes, so each node reports those.
+ * The metrics of Kafka's MBeans that have one value for the whole node. Only the active controller
+ * reports cluster-wide fault counts, because dashboards sum them. Every node reports cluster-wide
+ * sizes, because dashboards average them.
  */
 public final class NodeMetrics {
   private final NodeParts parts;
@@ -24,7 +24,10 @@ public final class NodeMetrics {
     this.counters = counters;
   }
 
-  /** The metrics of a node that has its parts. Each reading of a value counts anew. */
+  /**
+   * Returns the metrics of a started node for JMX. Each value is computed again whenever it is
+   * read.
+   */
   public static List<NodeMetric> of(NodeParts parts, Counters counters) {
     NodeMetrics metrics = new NodeMetrics(parts, counters);
     metrics.addAll(
@@ -34,7 +37,10 @@ public final class NodeMetrics {
     return List.copyOf(metrics.all);
   }
 
-  /** The metrics for one page, which counts once for all. */
+  /**
+   * Returns the node's metrics for one scrape, based on replica and cluster counts that were
+   * computed once for that scrape.
+   */
   static List<NodeMetric> ofPage(
       NodeParts parts, Counters counters, ReplicaCounts replicas, ClusterCounts cluster) {
     NodeMetrics metrics = new NodeMetrics(parts, counters);
@@ -128,7 +134,10 @@ public final class NodeMetrics {
         TrafficCounters.REPLICATION_OUT);
   }
 
-  /** Records have one format, so a node converts none. The same holds for Kafka 4. */
+  /**
+   * Adds Kafka's message conversion metrics, which are always 0. As in Kafka 4, there is only one
+   * record format.
+   */
   private void conversions() {
     for (String name :
         List.of("ProduceMessageConversionsPerSec", "FetchMessageConversionsPerSec")) {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicIdPartition;
 final class PartitionMetrics {
   private static final String CLUSTER = "kafka_cluster_partition_";
 
-  /** The names of kafka_exporter begin so. */
+  /** The prefix of kafka_exporter's partition metrics. */
   private static final String EXPORTER = "kafka_topic_partition_";
 
   // The columns of each replica.

@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** Reads Linux's figures about this process. Other systems give none. */
+/**
+ * Reads statistics about this process from Linux's {@code /proc}. On other systems the results are
+ * empty.
+ */
 public final class ProcessFiles {
   private static final Path IO = Path.of("/proc/self/io");
   private static final Path STATUS = Path.of("/proc/self/status");
@@ -47,7 +50,10 @@ public final class ProcessFiles {
     return group.isPresent() && !group.equals(find(STATUS, "NSpid:"));
   }
 
-  /** The number behind a word at the beginning of a line. */
+  /**
+   * Returns the number that follows the given key at the start of a line in the file, or empty if
+   * there is none.
+   */
   private OptionalLong find(Path path, String word) {
     return read(path)
         .lines()

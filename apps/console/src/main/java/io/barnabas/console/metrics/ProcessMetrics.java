@@ -108,7 +108,9 @@ final class ProcessMetrics {
     }
   }
 
-  /** These three are Barnabas's own. */
+  /**
+   * Writes the usage, limit and refusal count of each heap share. Kafka has no equivalent metrics.
+   */
   private void heapShares(MetricText text) throws IOException {
     text.begin("barnabas_heap_share_used_bytes", MetricType.GAUGE, "The estimated heap in use.");
     heapShares(text, HeapAllowance::usedBytes);

@@ -30,10 +30,16 @@ final class QueueMetrics {
       new KafkaName("server", "ShareGroupMetrics", "RecordAcknowledgementsPerSec");
   private static final String ACKNOWLEDGED = "Records that members of share groups acknowledged.";
 
-  /** In the order of their numbers, which begin at 1. */
+  /**
+   * The acknowledgement types of share groups, in the order of their protocol IDs, which begin at
+   * 1.
+   */
   private static final List<String> ACK_TYPES = List.of("Accept", "Release", "Reject", "Renew");
 
-  /** An alert must see the failing ones. The others keep their places from scrape to scrape. */
+  /**
+   * Sorts failing share partitions first, so that alerts see them even if the list is truncated.
+   * The rest have a stable order between scrapes.
+   */
   private static final Comparator<QueuePartition> FAILING_FIRST =
       Comparator.comparing((QueuePartition it) -> it.problem().isEmpty())
           .thenComparing(QueuePartition::group)
@@ -198,7 +204,10 @@ final class QueueMetrics {
         .andPartition(partition);
   }
 
-  /** Labels can be long, so none are kept from one metric to the next. */
+  /**
+   * Writes the metrics of the loaded share partitions, up to a limit. Labels are rebuilt for each
+   * metric instead of being kept, because they can be long.
+   */
   private static void writePartitions(List<QueuePartition> all, MetricText text)
       throws IOException {
     List<QueuePartition> shown = all.stream().sorted(FAILING_FIRST).limit(MAX_PARTITIONS).toList();

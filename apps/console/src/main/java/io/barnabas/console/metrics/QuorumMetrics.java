@@ -20,7 +20,10 @@ public final class QuorumMetrics {
   private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final double MILLISECOND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** The decisions of this node as the active controller. */
+  /**
+   * The number and total latency of the metadata commits that this node has made as the active
+   * controller.
+   */
   private record Commits(long count, long totalNanos) {}
 
   /** A metric under the name of its attribute in Kafka's MBean. */

@@ -52,7 +52,10 @@ final class QuotaMetrics {
     connections(clock.nanoTime(), parts.clients(), text);
   }
 
-  /** These names have the resource in them. */
+  /**
+   * Writes the usage and throttle time of one kind of quota under the names of
+   * jmx-monitoring-stacks, which include the quota's kind.
+   */
   private static void inMonitoringStacks(QuotaKind kind, List<Usage> usages, MetricText text)
       throws IOException {
     String prefix = "kafka_server_" + kind.resource().toLowerCase(Locale.ROOT) + "_";

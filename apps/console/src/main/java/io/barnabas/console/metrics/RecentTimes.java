@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The durations of a node's counters, in milliseconds. The first scrape has those since the node's
- * start. Later scrapes have those of the last minutes. For one thread at a time.
+ * Computes statistics of recent durations, in milliseconds. The first scrape covers the time since
+ * the node started, and later scrapes cover the last minutes. Not thread-safe.
  */
 final class RecentTimes {
   private static final double MILLISECOND_NANOS = 1e6;
 
-  /** As jmx_exporter writes them. */
+  /** The quantiles of each summary, formatted as jmx_exporter writes them. */
   private static final List<String> SHARES =
       List.of("0.50", "0.75", "0.95", "0.98", "0.99", "0.999");
 
@@ -49,12 +49,12 @@ final class RecentTimes {
       return Durations.quantileNanos(share, buckets) / MILLISECOND_NANOS;
     }
 
-    /** NaN without durations, as in Kafka. */
+    /** Returns the mean duration in milliseconds, or NaN if the period has none, as in Kafka. */
     double averageMs() {
       return count() == 0 ? Double.NaN : totalNanos / MILLISECOND_NANOS / count();
     }
 
-    /** NaN without durations, as in Kafka. */
+    /** Returns the longest duration in milliseconds, or NaN if the period has none, as in Kafka. */
     double maxMs() {
       return count() == 0 ? Double.NaN : quantileMs(1);
     }

@@ -5,7 +5,10 @@ import io.barnabas.replica.ReplicationHealth;
 import java.util.List;
 import java.util.Optional;
 
-/** The replicas of a node, and the partitions that it leads by their state. */
+/**
+ * Counts a node's replicas, the partitions that it leads, and how many of those are
+ * under-replicated, below or at {@code min.insync.replicas}.
+ */
 record ReplicaCounts(
     int replicas, int led, long underReplicated, long underMinimum, long atMinimum) {
   static ReplicaCounts of(List<Replica> all) {

@@ -13,7 +13,10 @@ import java.util.Map;
 final class RequestMetrics {
   private static final String PREFIX = "kafka_network_requestmetrics_";
 
-  /** These have times from the start, so that dashboards have them on a node without followers. */
+  /**
+   * The kinds of fetches whose timings are reported even before the first request, so that
+   * dashboards have the series on a node without followers.
+   */
   private static final List<String> FETCHES = List.of("FetchConsumer", "FetchFollower");
 
   private final Counters counters;

@@ -1,13 +1,13 @@
 package io.barnabas.console.metrics;
 
 /**
- * The values that several metrics have for one partition, topic or offset. A page reads them in one
- * visit, because their objects lie all over the memory.
+ * The labels and the values of several metrics for one partition or topic. A scrape reads them
+ * together, to visit each partition's scattered objects only once.
  */
 final class Row {
   final Labels labels;
 
-  /** One for each metric. */
+  /** The sample values, indexed by the metric's column number. */
   final long[] values;
 
   Row(Labels labels, long... values) {

@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The growth of a value within the last minutes, from the times at which it was read. For one
- * thread at a time.
+ * Remembers earlier readings of a value, so that its growth over the last minutes can be computed.
+ * Not thread-safe.
  */
 final class WindowBaseline<V> {
   /** A value and the time at which it was read. */
@@ -20,9 +20,8 @@ final class WindowBaseline<V> {
   private @Nullable Reading<V> newer;
 
   /**
-   * Begins without a reading.
-   *
-   * @param clock nanoseconds
+   * Creates a baseline without readings.
+   * @param clock supplies monotonic time in nanoseconds
    */
   WindowBaseline(LongSupplier clock) {
     this.clock = clock;

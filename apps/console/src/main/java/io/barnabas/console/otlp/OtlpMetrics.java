@@ -5,12 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads a message MetricsData of OpenTelemetry: gauges, and sums since the client's start. Leaves
- * out histograms, which Kafka's clients do not have, and sums since the last message, which a node
- * does not ask for. The numbers of the fields are those of OpenTelemetry's metrics.proto.
+ * Parses OpenTelemetry's MetricsData message, and extracts gauges and cumulative sums. It skips
+ * histograms, which Kafka's clients do not send, and delta sums, which a node does not request. The
+ * field numbers are those of OpenTelemetry's metrics.proto.
  */
 public final class OtlpMetrics {
-  /** Texts are truncated here. No topic has a longer name. */
+  /**
+   * The length at which metric names and attributes are truncated. It fits the longest topic name.
+   */
   private static final int MAX_TEXT_BYTES = 256;
 
   private static final int MAX_ATTRIBUTES = 16;
@@ -91,7 +93,7 @@ public final class OtlpMetrics {
           isSum = true;
         }
         default -> {
-          // Descriptions, units and histograms.
+          // Descriptions, units and histograms are ignored.
         }
       }
     }

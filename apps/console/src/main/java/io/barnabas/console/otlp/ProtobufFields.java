@@ -79,7 +79,7 @@ final class ProtobufFields {
     return number;
   }
 
-  /** The value of a field with a number; 0 for others. */
+  /** Returns the current field's integer value, or 0 if the field is length-delimited. */
   long value() {
     return value;
   }
@@ -89,12 +89,15 @@ final class ProtobufFields {
     return Double.longBitsToDouble(value);
   }
 
-  /** The text or message in the field; empty for one with a number. */
+  /**
+   * Returns the bytes of the current length-delimited field, or an empty buffer for a numeric
+   * field.
+   */
   ByteBuffer content() {
     return message.slice(contentAt, contentBytes);
   }
 
-  /** The text in the field; at most its first bytes. */
+  /** Decodes the current field as UTF-8 text, truncated to the given number of bytes. */
   String text(int maxBytes) {
     return UTF_8.decode(message.slice(contentAt, Math.min(contentBytes, maxBytes))).toString();
   }

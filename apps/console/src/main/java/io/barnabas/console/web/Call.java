@@ -28,17 +28,24 @@ record Call(Router.Match match, Request request, Reply reply) {
   private static final long HANDLER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(90);
   private static final long EXPORT_SILENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** A client that does not read holds a worker for this time. */
+  /**
+   * The timeout for writing a response. An HTTP client that does not read occupies a worker for at
+   * most this long.
+   */
   private static final long WRITE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Shorter than the wait for a worker, so that a request outlasts the slow bodies before it. */
+  /**
+   * The timeout for reading a request body. It is shorter than the wait for a worker, so that slow
+   * bodies ahead in the queue do not make a request time out.
+   */
   private static final long BODY_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** How long one export waits for its client in all. */
   private static final long EXPORT_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /**
-   * Comes before the wait for a worker. A longer body is read by the worker, which bounds the heap.
+   * Reads a small request body before the request waits for a worker. Larger bodies are read by the
+   * worker, which bounds the heap that they use.
    */
   void readShortBody() throws IOException {
     reply.resetDeadline(BODY_LIMIT_NANOS);
@@ -126,7 +133,7 @@ record Call(Router.Match match, Request request, Reply reply) {
   private static final class PartWriter extends Writer {
     private static final int PART_CHARACTERS = 32 << 10;
 
-    /** Rare lines are sent without waiting for a full part. */
+    /** The time after which complete lines are sent even if the buffer is not full. */
     private static final long PART_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Reply.Target target;

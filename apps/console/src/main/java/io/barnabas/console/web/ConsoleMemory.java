@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the running requests within the console's share of the heap. One may always run, so that
- * the console can show why the heap is full. Thread-safe.
+ * Keeps the running console requests within the console's heap share. One request may always run,
+ * so that the console can show why the heap is full. Thread-safe.
  */
 final class ConsoleMemory {
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -29,9 +29,9 @@ final class ConsoleMemory {
   }
 
   /**
-   * Runs a task that takes so many bytes, once they fit.
-   *
-   * @throws ApiException if they do not fit in time
+   * Waits until the given number of bytes is free in the console's heap share, and holds them while
+   * the task runs.
+   * @throws ApiException if they do not become free in time
    */
   void run(long bytes, Workers.Task task) throws IOException {
     monitor.runLocked(() -> take(bytes));

@@ -57,7 +57,10 @@ record ErrorResponse(@Json.Ignore int status, String error, String message) {
     return new ErrorResponse(code.status(), code.name(), String.valueOf(failure.getMessage()));
   }
 
-  /** Empty unless one of the causes is an error of Kafka's protocol. */
+  /**
+   * Returns the error response for the first Kafka protocol error among the failure's causes, or
+   * empty if there is none.
+   */
   private static Optional<ErrorResponse> ofKafka(Exception failure, String sentence) {
     return Stream.<Throwable>iterate(failure, each -> each != null, Throwable::getCause)
         .filter(org.apache.kafka.common.errors.ApiException.class::isInstance)

@@ -34,18 +34,25 @@ import java.util.stream.Stream;
 final class Inputs {
   private static final int MAX_SHOWN_LENGTH = 60;
 
-  /** A short token can become an object of many times its size. */
+  /**
+   * The most JSON tokens in a request body. It bounds the heap, because a short token can become a
+   * much larger object.
+   */
   private static final int MAX_TOKENS = 100_000;
 
   private static final int MAX_DEPTH = 64;
 
   /**
-   * A string of Kafka's protocol has at most 32,767 bytes. A longer one ends the thread of the
-   * admin client, which all requests of the user share.
+   * The most characters of a text in the input. A string in Kafka's protocol has at most 32,767
+   * bytes, and a longer one would kill the thread of the admin client that the user's requests
+   * share.
    */
   private static final int MAX_TEXT_LENGTH = 10_000;
 
-  /** Keeps no buffers, and writes no character longer than it came. */
+  /**
+   * The JSON factory for inputs. It pools no buffers, and does not expand characters into longer
+   * escapes when it copies them.
+   */
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)

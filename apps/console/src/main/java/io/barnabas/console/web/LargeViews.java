@@ -11,9 +11,9 @@ final class LargeViews {
   private LargeViews() {}
 
   /**
-   * The failure of a request, with advice if it is such a refusal.
-   *
-   * @param path of the endpoint, as declared
+   * Returns the failure, replaced by an error that suggests a command if a broker refused to send a
+   * response because it was too large.
+   * @param path the endpoint's declared path
    */
   static RuntimeException explain(String path, RuntimeException failure) {
     boolean isRefusal =
@@ -28,7 +28,10 @@ final class LargeViews {
                 .formatted(command.get()));
   }
 
-  /** Empty for records, where the same error means that a record is too large. */
+  /**
+   * Returns the {@code barnabas} command that shows the same data as the endpoint. Returns empty
+   * for record endpoints, where the error means that a record is too large.
+   */
   private static Optional<String> command(String path) {
     String[] parts = path.split("/", -1);
     return switch (parts[1]) {

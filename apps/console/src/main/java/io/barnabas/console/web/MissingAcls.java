@@ -11,7 +11,10 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 final class MissingAcls {
   private MissingAcls() {}
 
-  /** The failure of a request, in other words if the ACLs have caused it. */
+  /**
+   * Returns the failure, replaced by an error that names the required ACL operation if it is an
+   * authorization error.
+   */
   static RuntimeException explain(Endpoint<?, ?> endpoint, RuntimeException failure) {
     String request = endpoint.method() + " " + endpoint.path().replaceAll("/\\{\\w+}", "");
     return Stream.<Throwable>iterate(failure, each -> each != null, Throwable::getCause)

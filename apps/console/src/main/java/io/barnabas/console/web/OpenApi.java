@@ -87,7 +87,9 @@ final class OpenApi {
     return operation;
   }
 
-  /** Such as getTopicsByTopic. */
+  /**
+   * Derives an endpoint's OpenAPI operationId from its method and path, such as getTopicsByTopic.
+   */
   private static String id(Endpoint<?, ?> endpoint) {
     return endpoint.method().name().toLowerCase(Locale.ROOT)
         + List.of(endpoint.path().replace("{", "by/").split("\\W+", -1)).stream()

@@ -23,12 +23,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The JSON Schema of what {@link Json} writes or reads for a Java type. */
 final class Schemas {
-  /** The same record has another schema in each use. */
+  /**
+   * Where a record appears in the API. The same record has a different JSON Schema as a result, a
+   * download line or an input.
+   */
   enum Use {
     RESULT(""),
     /** A line of a download, whose 64-bit numbers are numbers. */
     LINE("Line"),
-    /** Keys with a default may be missing. */
+    /** A request's input, in which keys that have a default may be missing. */
     INPUT("Input");
 
     private final String suffix;
@@ -63,9 +66,8 @@ final class Schemas {
   private record Keys(Map<String, Object> schemas, List<String> required, Set<Object> others) {}
 
   /**
-   * Knows no record yet.
-   *
-   * @param components takes the schemas of records, by name
+   * Creates a generator of schemas for one use.
+   * @param components receives the schemas of records, by name
    */
   Schemas(Use use, Map<String, Object> components) {
     this.use = use;
@@ -121,7 +123,10 @@ final class Schemas {
     throw new IllegalArgumentException("no JSON for " + type);
   }
 
-  /** Describes the record at its first use. Records of the same name get numbers. */
+  /**
+   * Returns a record's name among the OpenAPI components, and generates its schema on first use.
+   * Records with the same name get a numeric suffix.
+   */
   private String name(Class<?> record) {
     String known = names.get(record);
     if (known != null) {
@@ -133,7 +138,7 @@ final class Schemas {
       name = plain + number;
     }
     names.put(record, name);
-    // Takes the name first, because the record may contain itself.
+    // Reserve the name first, because the record may contain itself.
     components.put(name, Map.of());
     components.put(name, ofComponents(List.of(record.getRecordComponents())));
     return name;
@@ -210,7 +215,9 @@ final class Schemas {
     return number != null ? number : raw(type) == Optional.class ? argument(type, 0) : type;
   }
 
-  /** A type variable or a wildcard stands for anything. */
+  /**
+   * Returns the raw class of a generic type, or {@code Object} for a type variable or a wildcard.
+   */
   static Class<?> raw(Type type) {
     return switch (type) {
       case Class<?> plain -> plain;

@@ -40,10 +40,9 @@ record SessionEndpoints(Cluster cluster, Visit visit) {
   record Allowed(boolean state, boolean records, boolean changes) {}
 
   /**
-   * What the page needs to know first.
-   *
+   * The sign-in state and the permissions of a connection, which the browser page requests first.
    * @param node empty under {@code dev}
-   * @param version empty unless the state is allowed
+   * @param version empty unless the connection may read the cluster's state
    * @param methods how a user can sign in on this connection
    * @param refusal why something is not allowed, unless only a sign-in is missing
    */

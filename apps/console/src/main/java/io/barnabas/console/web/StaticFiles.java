@@ -25,7 +25,10 @@ final class StaticFiles {
           "/static/vendor/uplot.js", UPLOT + "uPlot.esm.js",
           "/static/vendor/uplot.css", UPLOT + "uPlot.min.css");
 
-  /** Has no way out of the page's directory. */
+  /**
+   * Matches the URL paths of the console's own static files. It allows no {@code ..}, so a request
+   * cannot leave their directory.
+   */
   private static final Pattern OWN_PATH =
       Pattern.compile("/static/((?:[\\w-]{1,64}/){0,4}[\\w-]{1,64}\\.(?:js|css|svg))");
 
@@ -38,7 +41,10 @@ final class StaticFiles {
 
   private record File(String type, ByteBuffer content, String tag) {}
 
-  /** Only files that exist, so that all responses share one copy of each. */
+  /**
+   * The loaded files by resource name, shared by all responses. Only existing files are cached, so
+   * requests cannot make the map grow without bound.
+   */
   private final Map<String, File> byResource = new ConcurrentHashMap<>();
 
   void respond(RequestHead head, Reply reply) throws IOException {

@@ -35,7 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class WebConsole implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebConsole.class);
 
-  /** A form cannot send this header, and another site's script only if the server agrees. */
+  /**
+   * The header that every request except GET must have, to prevent CSRF. A form cannot send it, and
+   * another site's script can only with CORS permission.
+   */
   static final String CHANGE_HEADER = "X-Barnabas-Request";
 
   private static final String CONTENT_POLICY =
@@ -57,7 +60,7 @@ public final class WebConsole implements AutoCloseable {
   private final Router router;
   private final StaticFiles files = new StaticFiles();
 
-  // Each kind of request has its own, so that searches do not hold up views or changes.
+  // Each kind of request has its own workers, so that searches do not delay views or changes.
   private final Workers views;
   private final Workers searches;
   private final Workers transfers;
@@ -68,8 +71,7 @@ public final class WebConsole implements AutoCloseable {
   private volatile byte @Nullable [] openApi;
 
   /**
-   * Connects to nothing yet.
-   *
+   * Creates the console, without connecting to the cluster yet.
    * @param more endpoints besides those that every console has
    */
   public WebConsole(World world, Cluster cluster, AccessPolicy policy, List<Endpoint<?, ?>> more) {
@@ -159,8 +161,8 @@ public final class WebConsole implements AutoCloseable {
   }
 
   /**
-   * Refuses what another web site has made a browser send. A proxy may have replaced the Host
-   * header, so the browser's own verdict goes before the comparison with it.
+   * Rejects cross-site requests. It trusts the browser's Sec-Fetch-Site header if present, and
+   * otherwise compares Origin with Host, which a proxy may have replaced.
    */
   private void requireSameSite(RequestHead head) {
     if (!access.knowsHost(head.hostName())) {
@@ -201,7 +203,10 @@ public final class WebConsole implements AutoCloseable {
     return known;
   }
 
-  /** A response that has begun stays incomplete, so that its client sees a broken download. */
+  /**
+   * Sends an error response, and logs unexpected errors. If the response has already begun, it is
+   * left incomplete, so that the client sees a broken download.
+   */
   private void fail(RequestHead head, Reply reply, Exception failure) throws IOException {
     ErrorResponse error = ErrorResponse.of(failure);
     if (error.status() == ErrorResponse.INTERNAL && defects.isDue(failure.getClass().getName())) {

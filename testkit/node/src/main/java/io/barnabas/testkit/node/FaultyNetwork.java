@@ -88,7 +88,10 @@ final class FaultyNetwork implements Network {
     return link;
   }
 
-  /** Adds the link first, so that a cut at the same moment cannot miss it. */
+  /**
+   * Registers a new connection, and closes it and returns false if such connections are currently
+   * cut. It is registered first, so that a concurrent cut cannot miss it.
+   */
   private boolean admit(Link link) {
     links.add(link);
     return !link.closeIfCut();

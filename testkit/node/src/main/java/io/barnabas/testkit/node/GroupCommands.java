@@ -21,7 +21,7 @@ final class GroupCommands {
   GroupCommands(String bootstrap) {
     config.put("bootstrap.servers", bootstrap);
     config.put("client.id", "barnabas-testkit");
-    // A request may go to a paused node.
+    // The timeouts are short, because a request may go to a paused node.
     config.put("request.timeout.ms", "2000");
     config.put("default.api.timeout.ms", "5000");
   }
@@ -45,7 +45,10 @@ final class GroupCommands {
     }
   }
 
-  /** Records in a partition without a committed offset count as lag. */
+  /**
+   * Throws {@link NotYetException} unless the group has committed all records of its partitions.
+   * Records in a partition without a committed offset count as lag.
+   */
   void checkNoLag(String group) {
     GroupView view = view(group);
     if (view.report().isEmpty()) {
@@ -78,7 +81,10 @@ final class GroupCommands {
         .collect(Collectors.joining(", "));
   }
 
-  /** New clients have no outdated metadata, and commands need not share them. */
+  /**
+   * Describes a group with newly created clients, which have no stale metadata and need not be
+   * shared between commands.
+   */
   private GroupView view(String group) {
     try (Admin admin = Admin.create(config);
         NodeClient client = new NodeClient(config, true);

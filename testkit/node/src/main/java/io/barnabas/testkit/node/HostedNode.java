@@ -104,7 +104,7 @@ final class HostedNode {
     return "127.0.0.1:" + node.addresses().getFirst().getPort();
   }
 
-  /** As {@link Node#awaitTermination}. */
+  /** Waits until the node stops, and returns the reason if it has failed. */
   Optional<String> awaitTermination() {
     return node.awaitTermination();
   }

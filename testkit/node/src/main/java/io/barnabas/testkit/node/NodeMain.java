@@ -34,7 +34,7 @@ public final class NodeMain {
 
   private NodeMain() {}
 
-  /** The only argument is the file with the node's settings. */
+  /** Runs a test node. The only argument is the file with the node's settings. */
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT);
     // Test nodes skip the fsync of records on purpose.

@@ -46,7 +46,10 @@ import org.jspecify.annotations.Nullable;
 final class PartitionCommands {
   private static final int TIMEOUT_MS = 30_000;
 
-  /** On a busy CI machine, even a connection within the process can take seconds. */
+  /**
+   * The limits of the testkit's connection to its own node. The timeouts are long, because on a
+   * busy CI machine even a connection within the process can take seconds.
+   */
   private static final PeerLimits LIMITS =
       new PeerLimits(1_000, 1 << 20, TIMEOUT_MS, TIMEOUT_MS, TIMEOUT_MS);
 
@@ -136,7 +139,10 @@ final class PartitionCommands {
     return leader;
   }
 
-  /** Takes the next step: makes the target the preferred replica, and then elects it. */
+  /**
+   * Performs the next step of moving a partition's leadership: makes the target the preferred
+   * replica, or elects it. Throws {@link NotYetException} until the target leads.
+   */
   void moveLeader(TopicPartition id, int target) {
     PartitionImage partition = partition(id);
     if (partition.leader() == target) {
@@ -179,7 +185,10 @@ final class PartitionCommands {
         .forEach(result -> check(result.errorCode(), result.errorMessage()));
   }
 
-  /** A node that is not reachable counts as out of sync before the controller has noticed. */
+  /**
+   * Throws {@link NotYetException} unless all replicas of all partitions are in the ISR. An
+   * unreachable node counts as out of sync even before the controller has noticed.
+   */
   void checkIsr(List<Integer> reachable) {
     for (TopicImage topic : parts.controller().image().topics().values()) {
       for (int index : topic.partitions().keySet()) {

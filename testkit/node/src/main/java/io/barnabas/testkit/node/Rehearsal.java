@@ -25,7 +25,10 @@ public final class Rehearsal {
 
   private Rehearsal() {}
 
-  /** The arguments are the files with the nodes' settings. */
+  /**
+   * Starts the nodes, produces and consumes once, and exits. The arguments are the files with the
+   * nodes' settings.
+   */
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT);
     Logging.configure("start");

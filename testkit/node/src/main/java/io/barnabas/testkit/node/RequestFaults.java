@@ -28,11 +28,17 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The faults that wait for requests of the test's clients, oldest first. Thread-safe. */
+/**
+ * The injected faults that fail the next requests of the test's clients or drop their responses,
+ * oldest first. Thread-safe.
+ */
 final class RequestFaults {
   private static final Logger LOG = LoggerFactory.getLogger(RequestFaults.class);
 
-  /** Without an error, the request is carried out and its response is dropped. */
+  /**
+   * An injected fault for the next requests of one API. If the error is empty, the request is
+   * processed and its response is dropped.
+   */
   private record Fault(ApiKeys api, Optional<Errors> error, AtomicInteger left) {}
 
   private final Set<ApiKeys> served = ConcurrentHashMap.newKeySet();
@@ -111,7 +117,10 @@ final class RequestFaults {
     };
   }
 
-  /** As after a real refusal, an idempotent producer's next batch must not overtake. */
+  /**
+   * Returns the error for a produce request whose batch would overtake an earlier batch that an
+   * injected fault rejected. A real node enforces this order for idempotent producers too.
+   */
   private Optional<Errors> overtaking(ApiMessage request) {
     try {
       forEachBatch(request, (topic, batch) -> refused.check(topic, batch, _ -> false));
