@@ -58,7 +58,7 @@ record AcceptLossHandler(Supplier<ClusterImage> images, LogDirectories directori
     var response =
         new AcceptLossRequest.Response(
             chosen.stream().map(it -> it.partition().partition()).distinct().sorted().toList(),
-            SetAsideReports.losses(chosen, ReportAcls.showsCluster(call.access())));
+            SetAsideReports.losses(chosen, ReportAcls.mayDescribeCluster(call.access())));
     return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> response);
   }

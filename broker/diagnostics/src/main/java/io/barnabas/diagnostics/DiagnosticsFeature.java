@@ -87,9 +87,9 @@ public final class DiagnosticsFeature implements Feature {
         Operation.of(TopicsQuery.class, BY_RESOURCE, topics::topics),
         Operation.of(PartitionsQuery.class, BY_RESOURCE, topics::partitions),
         Operation.of(RetentionQuery.class, BY_RESOURCE, topics::retention),
-        Operation.of(SetAsideQuery.class, BY_RESOURCE, this::setAside),
+        Operation.of(SetAsideQuery.class, BY_RESOURCE, this::reportSetAsideFolders),
         new AcceptLossHandler(controller::image, storage.directories()).operation(),
-        Operation.of(NodeQuery.class, DESCRIBE_CLUSTER, (_, call) -> node(call.access())),
+        Operation.of(NodeQuery.class, DESCRIBE_CLUSTER, (_, call) -> reportNode(call.access())),
         Operation.of(
             TasksQuery.class,
             DESCRIBE_CLUSTER,
@@ -106,8 +106,9 @@ public final class DiagnosticsFeature implements Feature {
    * Starts a thread that samples traffic and disk usage until the result is closed. Without
    * sampling, reports have no samples of the last hour and no disk growth, and rates are averages
    * since startup.
+   *
    * @param opened completes when the node has opened its logs. Disk usage is not sampled earlier,
-   * because opening logs would appear as growth.
+   *     because opening logs would appear as growth.
    */
   public AutoCloseable beginSampling(CompletableFuture<?> opened) {
     WorldThread thread =
@@ -140,7 +141,7 @@ public final class DiagnosticsFeature implements Feature {
     return TimeUnit.MILLISECONDS.toNanos(leftMs < intervalMs / 2 ? leftMs + intervalMs : leftMs);
   }
 
-  private SetAsideReport setAside(SetAsideQuery query, Call call) {
+  private SetAsideReport reportSetAsideFolders(SetAsideQuery query, Call call) {
     List<Damaged> all =
         storage.directories().all().stream()
             .flatMap(each -> each.setAsideFolders().stream())
@@ -148,7 +149,7 @@ public final class DiagnosticsFeature implements Feature {
     return new SetAsideReports(controller.image(), all).report(query, call.access());
   }
 
-  private NodeReport node(Access access) {
+  private NodeReport reportNode(Access access) {
     ClusterImage image = controller.image();
     Predicate<String> shows = topic -> AccessChecks.showsTopic(access, topic);
     Map<String, Rates> rates = traffic.byTopic();
@@ -159,7 +160,7 @@ public final class DiagnosticsFeature implements Feature {
         world.clock().wallTimeMillis(),
         startedMs,
         Optional.ofNullable(getClass().getPackage().getImplementationVersion()),
-        cluster(image),
+        summarizeCluster(image),
         rates.values().stream().reduce(Rates.NONE, Rates::plus),
         rates.entrySet().stream()
             .filter(each -> shows.test(each.getKey()))
@@ -194,7 +195,7 @@ public final class DiagnosticsFeature implements Feature {
         heap.refusedMs());
   }
 
-  private NodeReport.Cluster cluster(ClusterImage image) {
+  private NodeReport.Cluster summarizeCluster(ClusterImage image) {
     TopicHealth health = new TopicHealth(image, settings);
     PartitionCounts partitions = PartitionCounts.NONE;
     Map<Integer, Integer> leads = new HashMap<>();

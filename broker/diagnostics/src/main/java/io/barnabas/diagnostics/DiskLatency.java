@@ -63,7 +63,9 @@ final class DiskLatency {
             .threads()
             .startPlatform(
                 "barnabas-fsync-probe",
-                () -> begun.complete(online().stream().filter(this::isWritable).count() > 0));
+                () ->
+                    begun.complete(
+                        onlineDirectories().stream().filter(this::isWritable).count() > 0));
         probe = begun;
       }
       return probe;
@@ -98,13 +100,13 @@ final class DiskLatency {
       throw Errors.KAFKA_STORAGE_ERROR.exception("No log directory can be written.");
     }
     long nanos =
-        online().stream()
+        onlineDirectories().stream()
             .mapToLong(LogDirectory::slowestDiskCallNanos)
             .reduce(probes.nanos(world.clock().nanoTime()), Math::max);
     return new DiskLatencyReport(TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 
-  private List<LogDirectory> online() {
+  private List<LogDirectory> onlineDirectories() {
     return directories.all().stream().filter(each -> each.failure().isEmpty()).toList();
   }
 }

@@ -69,13 +69,13 @@ final class DiskUsage {
   void sample() {
     List<Reading> kept = readings;
     if (kept.isEmpty()) {
-      readings = List.of(read(storage.replicas().all()));
+      readings = List.of(readTopicSizes(storage.replicas().all()));
     } else if (world.clock().nanoTime() - kept.getLast().atNanos() >= READING_INTERVAL_NANOS) {
-      readings = List.of(kept.getLast(), read(storage.replicas().all()));
+      readings = List.of(kept.getLast(), readTopicSizes(storage.replicas().all()));
     }
   }
 
-  private Reading read(List<Replica> replicas) {
+  private Reading readTopicSizes(List<Replica> replicas) {
     Map<DataDirectory, Map<String, Long>> bytes = new HashMap<>();
     for (Replica replica : replicas) {
       bytes
@@ -88,14 +88,14 @@ final class DiskUsage {
   List<DiskReport> report(ClusterImage image, Predicate<String> showsTopic) {
     List<Replica> replicas = storage.replicas().all();
     List<Reading> kept = readings;
-    Reading now = read(replicas);
+    Reading now = readTopicSizes(replicas);
     Reading before = kept.isEmpty() ? now : kept.getFirst();
     long nanos = now.atNanos() - before.atNanos();
     List<DiskReport> disks = new ArrayList<>();
     for (LogDirectory directory : storage.directories().all()) {
       DiskState state = storage.stateOf(directory);
       Path path = directory.path();
-      OptionalLong usableBytes = space(state, path, Disk::usableBytes);
+      OptionalLong usableBytes = measureSpace(state, path, Disk::usableBytes);
       long bytes = total(now.of(directory));
       double growth = Rounding.perSecond(bytes - total(before.of(directory)), nanos);
       List<TopicUsage> topics =
@@ -108,7 +108,7 @@ final class DiskUsage {
               state,
               directory.failure().map(IOException::toString),
               settings.isCordoned(path, image),
-              space(state, path, Disk::totalBytes),
+              measureSpace(state, path, Disk::totalBytes),
               usableBytes,
               Math.toIntExact(
                   replicas.stream().filter(each -> each.log().directory() == directory).count()),
@@ -122,7 +122,7 @@ final class DiskUsage {
               top(topics, TopicUsage::growthBytesPerSecond),
               strays(directory.strays())));
     }
-    storage.directories().missingPaths().forEach(path -> disks.add(missing(path)));
+    storage.directories().missingPaths().forEach(path -> disks.add(missingDirectoryReport(path)));
     return disks;
   }
 
@@ -164,7 +164,7 @@ final class DiskUsage {
    * Measures a disk's total or free bytes. Returns empty if that fails, and does not access a hung
    * or failed disk, because the call might block.
    */
-  private OptionalLong space(DiskState state, Path path, Measure measure) {
+  private OptionalLong measureSpace(DiskState state, Path path, Measure measure) {
     if (state == DiskState.HUNG || state == DiskState.FAILED) {
       return OptionalLong.empty();
     }
@@ -176,7 +176,7 @@ final class DiskUsage {
     }
   }
 
-  private static DiskReport missing(Path path) {
+  private static DiskReport missingDirectoryReport(Path path) {
     return new DiskReport(
         name(path),
         DiskState.FAILED,

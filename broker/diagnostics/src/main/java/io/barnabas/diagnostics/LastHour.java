@@ -61,12 +61,14 @@ final class LastHour {
             traffic.total(Kind.BYTES_IN),
             traffic.total(Kind.BYTES_OUT),
             traffic.total(Kind.RECORDS_IN),
-            count("requests"),
-            count("request-errors"));
+            sumCounters("requests"),
+            sumCounters("request-errors"));
     long[] produce = counters.durations("request-time", "Produce").buckets();
     long[] fetch = counters.durations("request-time", "FetchConsumer").buckets();
     last.ifPresent(before ->
-        add(between(before, now, minus(produce, produceBuckets), minus(fetch, fetchBuckets))));
+        add(
+            sampleBetween(
+                before, now, minus(produce, produceBuckets), minus(fetch, fetchBuckets))));
     last = Optional.of(now);
     produceBuckets = produce;
     fetchBuckets = fetch;
@@ -76,7 +78,7 @@ final class LastHour {
    * Returns the sum of all counters of one kind, without those for the error code NONE, which count
    * successes.
    */
-  private long count(String kind) {
+  private long sumCounters(String kind) {
     long sum = 0;
     for (Map.Entry<Counters.Name, Long> each : counters.countsOf(kind).entrySet()) {
       sum += each.getKey().labels().contains(Errors.NONE.name()) ? 0 : each.getValue();
@@ -84,7 +86,7 @@ final class LastHour {
     return sum;
   }
 
-  private Sample between(Totals before, Totals now, long[] produce, long[] fetch) {
+  private Sample sampleBetween(Totals before, Totals now, long[] produce, long[] fetch) {
     long bytes = 0;
     int underReplicated = 0;
     for (Replica replica : replicas.all()) {

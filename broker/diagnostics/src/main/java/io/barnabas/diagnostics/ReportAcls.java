@@ -16,7 +16,7 @@ final class ReportAcls {
     }
   }
 
-  static boolean showsCluster(Access access) {
+  static boolean mayDescribeCluster(Access access) {
     return AccessChecks.showsCluster(access);
   }
 }

@@ -35,7 +35,7 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
             .filter(each -> isSelected(each, query, access))
             .sorted(Comparator.comparingLong(Damaged::timeMs).reversed())
             .toList();
-    boolean showsFiles = ReportAcls.showsCluster(access);
+    boolean showsFiles = ReportAcls.mayDescribeCluster(access);
     return new SetAsideReport(
         selected.size(),
         selected.stream().mapToLong(Damaged::bytes).sum(),
@@ -48,6 +48,7 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
 
   /**
    * Returns the number of unaccepted losses and the details of the newest ones.
+   *
    * @param showsFiles whether the caller may see paths and reasons
    */
   static Losses losses(List<UnacceptedLoss> all, boolean showsFiles) {

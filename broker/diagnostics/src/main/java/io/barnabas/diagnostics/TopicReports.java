@@ -88,23 +88,26 @@ record TopicReports(
     TopicHealth health = new TopicHealth(image, settings);
     String part = query.contains().toLowerCase(Locale.ROOT);
     List<TopicImage> selected =
-        visible(image, call.access())
+        visibleTopics(image, call.access())
             .filter(topic -> topic.name().compareTo(query.after()) > 0)
             .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(part))
             .toList();
     Map<String, Rates> rates = traffic.byTopic();
     List<TopicReport> topics =
-        selected.stream().limit(MAX_TOPICS).map(topic -> sum(image, topic, health, rates)).toList();
+        selected.stream()
+            .limit(MAX_TOPICS)
+            .map(topic -> summarizeTopic(image, topic, health, rates))
+            .toList();
     return new TopicsReport(image.version(), topics, selected.size() - topics.size());
   }
 
-  private static Stream<TopicImage> visible(ClusterImage image, Access access) {
+  private static Stream<TopicImage> visibleTopics(ClusterImage image, Access access) {
     return image.topics().values().stream()
         .filter(topic -> AccessChecks.showsTopic(access, topic.name()))
         .sorted(Comparator.comparing(TopicImage::name));
   }
 
-  private TopicReport sum(
+  private TopicReport summarizeTopic(
       ClusterImage image, TopicImage topic, TopicHealth health, Map<String, Rates> rates) {
     long bytes = 0;
     long offsets = 0;
@@ -112,7 +115,7 @@ record TopicReports(
     for (Replica replica : replicasOf(topic)) {
       failsCompaction |= storage.directories().of(replica.log()).isUncleanable(replica.log());
       bytes += replica.log().sizeBytes();
-      if (leads(replica)) {
+      if (isLeader(replica)) {
         offsets += Math.max(0, replica.highWatermark() - replica.view().logStartOffset());
       }
     }
@@ -145,7 +148,7 @@ record TopicReports(
     return storage.replicas().get(new TopicIdPartition(topic.id(), number, topic.name()));
   }
 
-  private static boolean leads(Replica replica) {
+  private static boolean isLeader(Replica replica) {
     return replica.replication().role() instanceof Role.Leader;
   }
 
@@ -159,7 +162,8 @@ record TopicReports(
     List<Selected> page = new ArrayList<>();
     int total = 0;
     for (TopicImage topic :
-        (query.topic().isPresent() ? named.stream() : visible(image, call.access())).toList()) {
+        (query.topic().isPresent() ? named.stream() : visibleTopics(image, call.access()))
+            .toList()) {
       for (int number = 0; number < topic.partitions().size(); number++) {
         PartitionImage partition = topic.partitions().get(number);
         if (partition != null && (!query.problemsOnly() || TopicHealth.hasProblem(partition))) {
@@ -171,7 +175,7 @@ record TopicReports(
       }
     }
     // The texts of errors may name files and other nodes' addresses.
-    boolean showsErrors = ReportAcls.showsCluster(call.access());
+    boolean showsErrors = ReportAcls.mayDescribeCluster(call.access());
     UnaryOperator<String> reason =
         text ->
             showsErrors
@@ -182,7 +186,7 @@ record TopicReports(
         clock.wallTimeMillis(),
         image.version(),
         total,
-        named.map(topic -> sum(image, topic, health, traffic.byTopic())),
+        named.map(topic -> summarizeTopic(image, topic, health, traffic.byTopic())),
         Json.prefixThatFits(
             page.stream().map(each -> partition(each, health, offline, reason)).toList(),
             MAX_LIST_BYTES));
@@ -251,7 +255,7 @@ record TopicReports(
     long localStart = replica.log().view().logStartOffset();
     LogView view = replica.view();
     return new ReplicaReport(
-        leads(replica),
+        isLeader(replica),
         replica.leaderEpoch(),
         view.logStartOffset(),
         Optional.of(localStart).filter(offset -> offset > view.logStartOffset()),
@@ -288,7 +292,7 @@ record TopicReports(
             .orElseThrow(() -> new UnknownTopicOrPartitionException("There is no such topic."));
     List<PartitionRetention> all =
         replicasOf(topic).stream()
-            .filter(TopicReports::leads)
+            .filter(TopicReports::isLeader)
             .filter(replica ->
                 query.partition().stream().allMatch(number -> number == replica.id().partition()))
             .map(replica -> storage.directories().of(replica.log()).explainRetention(replica.log()))

@@ -47,7 +47,7 @@ public final class SchemaRegistry implements AutoCloseable {
    * How long a registry request that arrives over the Kafka protocol may wait. Such an operation
    * must finish within four seconds.
    */
-  private static final long OPERATION_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long OPERATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final RegistryNode node;
   private final HttpAccess http;
@@ -83,7 +83,7 @@ public final class SchemaRegistry implements AutoCloseable {
     LOG.info("The schema registry is at {}", http.url());
   }
 
-  Operation forwardedWrites() {
+  Operation forwardedWriteOperation() {
     return Operation.async(
         SchemaWrite.class, OperationAcl.NODES, (write, _) -> writer.submit(write));
   }
@@ -97,7 +97,7 @@ public final class SchemaRegistry implements AutoCloseable {
             () ->
                 response.complete(
                     service.serve(
-                        new RestRequest(request, true), call.client(), OPERATION_PATIENCE_NANOS)));
+                        new RestRequest(request, true), call.client(), OPERATION_TIMEOUT_NANOS)));
     return response;
   }
 

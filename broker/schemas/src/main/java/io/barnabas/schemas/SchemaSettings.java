@@ -52,7 +52,8 @@ public final class SchemaSettings {
    * Returns the features with which the node registers: the given ones, plus the schema registry's
    * feature if this node runs a registry.
    */
-  public static List<FeatureRange> withRegistry(NodeSettings settings, List<FeatureRange> others) {
+  public static List<FeatureRange> addRegistryFeatureIfEnabled(
+      NodeSettings settings, List<FeatureRange> others) {
     return listener(settings).isEmpty()
         ? others
         : Stream.concat(others.stream(), Stream.of(SchemasProtection.REGISTRY)).toList();

@@ -47,6 +47,7 @@ public final class SchemasFeature implements Feature, ProduceChecks {
 
   /**
    * Creates the feature without starting anything.
+   *
    * @param registry empty if this node runs no built-in registry
    */
   public SchemasFeature(
@@ -86,7 +87,7 @@ public final class SchemasFeature implements Feature, ProduceChecks {
                 new UnsupportedCountQuery.Report(
                     stats().map(it -> it.get().unsupportedRecords()).orElse(0L))));
     if (registry.isPresent()) {
-      all.add(registry.get().forwardedWrites());
+      all.add(registry.get().forwardedWriteOperation());
     }
     return all;
   }

@@ -101,6 +101,7 @@ public final class NodeSecurity {
 
   /**
    * Creates the checker for the passwords and tokens of HTTP clients.
+   *
    * @param names the SASL listeners whose users are accepted, the preferred one first
    * @param service the service's name, which follows "A sign-in to" in log messages
    */
@@ -124,7 +125,7 @@ public final class NodeSecurity {
    * Returns a {@code World} whose network connects to other nodes with the TLS and SASL that they
    * require.
    */
-  public World amongNodes() {
+  public World interNodeWorld() {
     return networks.amongNodes();
   }
 

@@ -31,14 +31,16 @@ final class SecurityGaps {
   static List<String> find(NodeSettings settings) {
     SecurityGaps gaps = new SecurityGaps(settings);
     return gaps.security.enforcesAcls()
-        ? Stream.of(gaps.exposedQuorum(), gaps.openListener()).flatMap(Optional::stream).toList()
+        ? Stream.of(gaps.exposedQuorumWarning(), gaps.anonymousSuperUserWarning())
+            .flatMap(Optional::stream)
+            .toList()
         : List.of();
   }
 
-  private Optional<String> openListener() {
+  private Optional<String> anonymousSuperUserWarning() {
     return security.authorizer().superUsers().contains("User:ANONYMOUS")
         ? settings.listeners().stream()
-            .filter(listener -> !isOfNodes(listener) && isAnonymous(listener))
+            .filter(listener -> !isDedicatedInterBrokerListener(listener) && isAnonymous(listener))
             .findFirst()
             .map(listener ->
                 ("The listener %s has no authentication, and super.users has User:ANONYMOUS. So"
@@ -56,7 +58,7 @@ final class SecurityGaps {
   }
 
   /** Returns whether this is the inter-broker listener and clients have other listeners. */
-  private boolean isOfNodes(ListenerAddress listener) {
+  private boolean isDedicatedInterBrokerListener(ListenerAddress listener) {
     return settings.listeners().size() > 1
         && listener.name().equals(settings.cluster().interBrokerListener());
   }
@@ -65,7 +67,7 @@ final class SecurityGaps {
    * Returns a warning if programs other than nodes can join the quorum through the controller
    * listener. The quorum checks no ACLs, so such a program could change all of them.
    */
-  private Optional<String> exposedQuorum() {
+  private Optional<String> exposedQuorumWarning() {
     Optional<ListenerAddress> quorum = settings.cluster().quorumListener();
     if (!settings.cluster().hasQuorum() || quorum.isEmpty()) {
       return Optional.empty();
@@ -76,7 +78,7 @@ final class SecurityGaps {
     }
     Optional<TlsSettings> tls = controller.tls();
     if (tls.isEmpty() || controller.tlsMode() != TlsMode.REQUIRED) {
-      return isOfThisMachine(quorum.get())
+      return isLoopback(quorum.get())
           ? Optional.empty()
           : Optional.of(
               ("The listener %s takes connections without TLS. Each program that can connect to"
@@ -101,7 +103,7 @@ final class SecurityGaps {
                 .formatted(listener.name(), quorum.get().name(), ADVICE));
   }
 
-  private static boolean isOfThisMachine(ListenerAddress listener) {
+  private static boolean isLoopback(ListenerAddress listener) {
     return listener.host().equals("localhost")
         || listener.host().startsWith("127.")
         || listener.host().equals("::1");
@@ -109,15 +111,15 @@ final class SecurityGaps {
 
   /** Whether users authenticate at a listener with certificates that the quorum also trusts. */
   private boolean hasCertificatesOfUsers(ListenerAddress listener, TlsSettings quorum) {
-    return !isOfNodes(listener)
+    return !isDedicatedInterBrokerListener(listener)
         && security
             .tls(listener.name())
             .filter(own -> !"none".equals(own.configs().get(CLIENT_AUTH)))
-            .filter(own -> trustAlike(own, quorum))
+            .filter(own -> haveSameTrustStore(own, quorum))
             .isPresent();
   }
 
-  private static boolean trustAlike(TlsSettings one, TlsSettings other) {
+  private static boolean haveSameTrustStore(TlsSettings one, TlsSettings other) {
     return Objects.equals(trusted(one, "location"), trusted(other, "location"))
         && Objects.equals(trusted(one, "certificates"), trusted(other, "certificates"));
   }

@@ -265,12 +265,13 @@ public final class Node implements AutoCloseable {
             security.endpoints(),
             settings.cluster().interBrokerListener(),
             List.copyOf(directories.byId().keySet()),
-            SchemaSettings.withRegistry(settings, Features.supported()));
+            SchemaSettings.addRegistryFeatureIfEnabled(settings, Features.supported()));
     return new Base(security, data, directories, controller, self, voters, notes);
   }
 
   private Replicas startReplicas(Base base) {
-    var peers = new PeerLinks(base.security().amongNodes(), base.self(), base.controller(), live);
+    var peers =
+        new PeerLinks(base.security().interNodeWorld(), base.self(), base.controller(), live);
     ReplicaLinks links = lifecycle.add("The links to other replicas", peers).links();
     var replicas = new Replicas(world, base.directories(), nodeId(), live::topicDefaults, links);
     return lifecycle.add("The replicas", replicas);
@@ -284,7 +285,7 @@ public final class Node implements AutoCloseable {
     var sessions =
         new MemberSessions(
             world,
-            base.security().amongNodes(),
+            base.security().interNodeWorld(),
             base.self(),
             settings.cluster(),
             base.controller());
@@ -308,7 +309,7 @@ public final class Node implements AutoCloseable {
     var member =
         new ClusterMembership(
             world,
-            base.security().amongNodes(),
+            base.security().interNodeWorld(),
             base.self(),
             settings.cluster(),
             base.controller(),
@@ -324,7 +325,7 @@ public final class Node implements AutoCloseable {
     if (!settings.cluster().hasQuorum()) {
       return Optional.empty();
     }
-    World amongNodes = base.security().amongNodes();
+    World amongNodes = base.security().interNodeWorld();
     return Optional.of(
         new Forwarder(
             amongNodes,

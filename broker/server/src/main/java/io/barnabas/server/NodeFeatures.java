@@ -185,7 +185,7 @@ record NodeFeatures(
 
   private InternalClient client(NodeSettings settings) {
     return new InternalClient(
-        security.amongNodes(),
+        security.interNodeWorld(),
         settings.nodeId(),
         settings.cluster().interBrokerListener(),
         pipeline);

@@ -1,7 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.cluster.quorum.LeaderlessQuorum;
-import io.barnabas.cluster.quorum.LeaderlessQuorum.Known;
+import io.barnabas.cluster.quorum.LeaderlessQuorum.LocalView;
 import io.barnabas.cluster.quorum.StartingQuorumHandler;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ConnectionLimits;
@@ -120,9 +120,9 @@ final class StartProgress {
     return reached.sentence.formatted(settings.nodeId());
   }
 
-  private Known quorumStatusForClients() {
+  private LocalView quorumStatusForClients() {
     Stage now = stage;
-    return new Known(
+    return new LocalView(
         Errors.BROKER_NOT_AVAILABLE, sentence(now), now.epoch, settings.cluster().voters());
   }
 

@@ -62,7 +62,10 @@ public final class NodeCluster implements Cluster {
       return Optional.empty();
     }
     List<String> usable =
-        ownEndpoints(node).stream().map(Endpoint::listener).filter(security::takesLogins).toList();
+        ownEndpoints(node).stream()
+            .map(Endpoint::listener)
+            .filter(security::acceptsLoginWithoutCertificate)
+            .toList();
     if (usable.isEmpty()) {
       throw new ApiException(
           Code.FORBIDDEN,

@@ -16,7 +16,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Handles AlterConfigs, which replaces all settings of topics, brokers, groups and client metrics
  * subscriptions. A setting that the request omits returns to its default. Responds when the
  * settings are in effect on this node.
+ *
  * <p>Any node accepts the settings of any broker. Kafka accepts them only at that broker.
+ *
  * <p>Versions 0 to 2. Version 1 changed nothing on the wire; 2 has tagged fields.
  */
 final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
@@ -31,7 +33,7 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
   @Override
   public void handle(AlterConfigsRequestData request, Call call) {
     writer.alter(
-        request.resources().stream().map(AlterConfigsHandler::asked).toList(),
+        request.resources().stream().map(AlterConfigsHandler::requestedChanges).toList(),
         /* replacesAll= */ true,
         request.validateOnly(),
         call,
@@ -39,7 +41,7 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
   }
 
   /** Converts one resource of an AlterConfigs request into a list of SET operations. */
-  static AlteredConfigs asked(AlterConfigsResource resource) {
+  static AlteredConfigs requestedChanges(AlterConfigsResource resource) {
     List<Op> ops =
         resource.configs().stream()
             .map(c -> new Op(c.name(), OpType.SET, Optional.ofNullable(c.value())))

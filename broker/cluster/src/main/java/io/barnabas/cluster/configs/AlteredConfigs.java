@@ -16,8 +16,9 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * The setting changes that an AlterConfigs or IncrementalAlterConfigs request asks for on one
  * resource.
+ *
  * @param type the ID of the resource type as the client sent it. The response repeats it, even if
- * it is unknown.
+ *     it is unknown.
  */
 record AlteredConfigs(byte type, String name, List<Op> ops) {
   ConfigResource resource() {
@@ -32,7 +33,7 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
    * Returns whether the request changes a setting that controls a restore from tiered storage. A
    * restore creates ACLs, so such a change needs ALTER as well as ALTER_CONFIGS.
    */
-  private boolean directsRestore() {
+  private boolean changesRestoreSettings() {
     return ops.stream().anyMatch(op -> op.name().startsWith("remote.storage.restore."));
   }
 
@@ -40,7 +41,7 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
    * Returns the authorization error if the client may not perform the operation on this resource's
    * settings, or NONE if it may.
    */
-  static Errors forbidden(Access access, AclOperation operation, byte type, String name) {
+  static Errors authorizationError(Access access, AclOperation operation, byte type, String name) {
     return switch (ConfigResource.Type.forId(type)) {
       case TOPIC ->
           access.allows(operation, ResourceType.TOPIC, name)
@@ -59,15 +60,16 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
 
   /**
    * Returns the resources whose settings the client's ACLs allow it to alter.
+   *
    * @param forbidden receives an authorization error for each of the other resources
    */
-  static List<AlteredConfigs> allowed(
+  static List<AlteredConfigs> filterAuthorized(
       List<AlteredConfigs> asked, Access access, List<Response> forbidden) {
     List<AlteredConfigs> allowed = new ArrayList<>();
     for (AlteredConfigs one : asked) {
-      Errors error = forbidden(access, AclOperation.ALTER_CONFIGS, one.type(), one.name());
-      if (error == Errors.NONE && one.directsRestore()) {
-        error = forbidden(access, AclOperation.ALTER, one.type(), one.name());
+      Errors error = authorizationError(access, AclOperation.ALTER_CONFIGS, one.type(), one.name());
+      if (error == Errors.NONE && one.changesRestoreSettings()) {
+        error = authorizationError(access, AclOperation.ALTER, one.type(), one.name());
       }
       if (error == Errors.NONE) {
         allowed.add(one);

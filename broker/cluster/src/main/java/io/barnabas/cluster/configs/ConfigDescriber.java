@@ -39,7 +39,7 @@ public final class ConfigDescriber {
   }
 
   /** All settings of a topic. */
-  List<DescribeConfigsResourceResult> topic(String name) {
+  List<DescribeConfigsResourceResult> describeTopic(String name) {
     Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, name));
     Map<String, ConfigDef.ConfigKey> keys = TopicSettings.definitions().configKeys();
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
@@ -87,16 +87,16 @@ public final class ConfigDescriber {
    * The settings of this node. Kafka's throttles and internal settings appear only if they are set.
    * Cruise Control relies on that: it waits until a throttle that it has deleted is gone.
    */
-  List<DescribeConfigsResourceResult> node() {
+  List<DescribeConfigsResourceResult> describeThisNode() {
     Set<String> unlisted = settings.atStart().catalog().unlistedDefaults().keySet();
     return settings.atStart().descriptions().all().stream()
-        .map(this::node)
+        .map(this::describeThisNode)
         .filter(it ->
             it.configSource() != ConfigSource.DEFAULT_CONFIG.id() || !unlisted.contains(it.name()))
         .toList();
   }
 
-  private DescribeConfigsResourceResult node(Description setting) {
+  private DescribeConfigsResourceResult describeThisNode(Description setting) {
     List<Value> values = settings.values(setting, image);
     Optional<Value> first = values.stream().findFirst();
     boolean secret = setting.type() == ConfigDef.Type.PASSWORD;
@@ -118,13 +118,13 @@ public final class ConfigDescriber {
    * Describes the dynamic cluster-wide broker defaults: only the settings that were changed for all
    * nodes at run time.
    */
-  List<DescribeConfigsResourceResult> allNodes() {
+  List<DescribeConfigsResourceResult> describeClusterDefaults() {
     return settings.atStart().descriptions().all().stream()
-        .flatMap(s -> changedForAll(s).stream())
+        .flatMap(s -> describeClusterDefault(s).stream())
         .toList();
   }
 
-  private Optional<DescribeConfigsResourceResult> changedForAll(Description setting) {
+  private Optional<DescribeConfigsResourceResult> describeClusterDefault(Description setting) {
     return settings.values(setting, image).stream()
         .filter(value -> value.source() == LiveSettings.Source.ALL_NODES)
         .findFirst()
@@ -139,7 +139,7 @@ public final class ConfigDescriber {
    * All settings of a group, even if the group does not exist. Kafka's internal settings appear
    * only if they are set.
    */
-  List<DescribeConfigsResourceResult> group(String name) {
+  List<DescribeConfigsResourceResult> describeGroup(String name) {
     Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.GROUP, name));
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     for (ConfigDef.ConfigKey key : sorted(GroupSettings.definitions())) {
@@ -182,7 +182,7 @@ public final class ConfigDescriber {
    * Describes all settings of a client metrics subscription. If the subscription does not exist,
    * the result has the defaults.
    */
-  List<DescribeConfigsResourceResult> clientMetrics(String name) {
+  List<DescribeConfigsResourceResult> describeClientMetrics(String name) {
     Map<String, String> own =
         image.configsOf(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name));
     ConfigSource ownSource = ConfigSource.CLIENT_METRICS_CONFIG;
@@ -204,7 +204,7 @@ public final class ConfigDescriber {
   }
 
   /** The levels of this program's loggers; none if they cannot be changed while it runs. */
-  static List<DescribeConfigsResourceResult> loggers(Optional<LoggerLevels> loggers) {
+  static List<DescribeConfigsResourceResult> describeLoggers(Optional<LoggerLevels> loggers) {
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     loggers.ifPresent(levels ->
         levels

@@ -43,7 +43,8 @@ record ConfigWriter(
       Call call,
       Function<List<Response>, ApiMessage> response) {
     List<Response> forbidden = new ArrayList<>();
-    List<AlteredConfigs> allowed = AlteredConfigs.allowed(resources, call.access(), forbidden);
+    List<AlteredConfigs> allowed =
+        AlteredConfigs.filterAuthorized(resources, call.access(), forbidden);
     Futures.respond(
         call,
         new DeadLetterAcls(images.get(), call.access(), topicsOfGroup)

@@ -17,8 +17,9 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 
 /**
  * Registers the APIs that describe and change settings, logger levels and client quotas.
+ *
  * @param hasTlsValue tests whether the TLS setting with the given name already has the given value
- * on this node
+ *     on this node
  * @param topicsOfShareGroup asks the coordinator for the topics that a share group reads
  */
 public record ConfigsFeature(
@@ -38,7 +39,7 @@ public record ConfigsFeature(
         Route.forwarded(new AlterConfigsHandler(configs)).audited(auditor),
         Route.forwarded(new IncrementalAlterConfigsHandler(configs))
             .audited(auditor)
-            .onArrival(this::ofThisNode),
+            .onArrival(this::withNodeLocalHandlers),
         Route.local(new DescribeClientQuotasHandler(images)),
         Route.forwarded(new AlterClientQuotasHandler(writer)).audited(new QuotaChanges()));
   }
@@ -48,10 +49,10 @@ public record ConfigsFeature(
    * belong to each node, so they are handled before the request is forwarded to the active
    * controller.
    */
-  private ApiHandler<IncrementalAlterConfigsRequestData> ofThisNode(
+  private ApiHandler<IncrementalAlterConfigsRequestData> withNodeLocalHandlers(
       ApiHandler<IncrementalAlterConfigsRequestData> next) {
     int nodeId = settings.atStart().nodeId();
     return new LoggerLevelsHandler(
-        new KeyStoreReloadHandler(next, nodeId, hasTlsValue), nodeId, LoggerLevels.ofProgram());
+        new KeyStoreReloadHandler(next, nodeId, hasTlsValue), nodeId, LoggerLevels.ofThisProcess());
   }
 }

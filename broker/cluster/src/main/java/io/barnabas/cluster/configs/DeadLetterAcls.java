@@ -23,6 +23,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * write dead letters with their own permissions, so the client must itself be allowed to read the
  * group's records and to write to the dead letter topic. A change that keeps a value, or that
  * exposes fewer records, needs no extra ACL.
+ *
  * @param topicsOfGroup asks a share group's coordinator for the topics that the group reads
  */
 record DeadLetterAcls(
@@ -33,6 +34,7 @@ record DeadLetterAcls(
   /**
    * Returns an error response for each group whose dead letter settings the client may not change.
    * The future never completes exceptionally.
+   *
    * @param replacesAll whether a setting that the request omits returns to its default
    */
   CompletableFuture<List<Response>> refusals(List<AlteredConfigs> asked, boolean replacesAll) {
@@ -63,7 +65,7 @@ record DeadLetterAcls(
     }
     String target = ShareGroupSettings.deadLetterTopic(after);
     boolean isNewTarget = !target.equals(ShareGroupSettings.deadLetterTopic(before));
-    if (target.isEmpty() || !(isNewTarget || exposesMore(before, after))) {
+    if (target.isEmpty() || !(isNewTarget || exposesMoreRecords(before, after))) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     if (!access.allows(AclOperation.READ, ResourceType.GROUP, group.name())) {
@@ -80,10 +82,10 @@ record DeadLetterAcls(
               Errors.TOPIC_AUTHORIZATION_FAILED,
               "Naming a dead letter topic needs WRITE on that topic."));
     }
-    return checkSources(group);
+    return checkReadOnSourceTopics(group);
   }
 
-  private CompletableFuture<Optional<Response>> checkSources(AlteredConfigs group) {
+  private CompletableFuture<Optional<Response>> checkReadOnSourceTopics(AlteredConfigs group) {
     if (image.topicIds().keySet().stream()
         .allMatch(topic -> access.allowsInListing(AclOperation.READ, ResourceType.TOPIC, topic))) {
       return CompletableFuture.completedFuture(Optional.empty());
@@ -114,12 +116,12 @@ record DeadLetterAcls(
    * copying of records, or set or shorten the time to live. A time to live turns records into dead
    * letters although no consumer has rejected them.
    */
-  private static boolean exposesMore(Map<String, String> before, Map<String, String> after) {
-    return (copies(after) && !copies(before))
+  private static boolean exposesMoreRecords(Map<String, String> before, Map<String, String> after) {
+    return (isRecordCopyEnabled(after) && !isRecordCopyEnabled(before))
         || (!ttl(after).equals(ttl(before)) && !isLonger(ttl(after), ttl(before)));
   }
 
-  private static boolean copies(Map<String, String> own) {
+  private static boolean isRecordCopyEnabled(Map<String, String> own) {
     return Boolean.parseBoolean(own.getOrDefault(ShareGroupSettings.COPY_RECORD, "").trim());
   }
 

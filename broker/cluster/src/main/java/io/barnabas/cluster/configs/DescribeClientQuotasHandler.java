@@ -25,6 +25,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
 /**
  * Handles DescribeClientQuotas, which lists the quotas of users, client IDs and IP addresses.
+ *
  * <p>Versions 0 and 1. Version 1 has tagged fields.
  */
 final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequestData> {
@@ -69,18 +70,18 @@ final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequ
         yield ClientQuotaFilterComponent.ofEntity(type, match);
       }
       case DEFAULT -> {
-        refuseMatch("MATCH_TYPE_DEFAULT", match != null);
+        requireNoMatchString("MATCH_TYPE_DEFAULT", match != null);
         yield ClientQuotaFilterComponent.ofDefaultEntity(type);
       }
       case SPECIFIED -> {
-        refuseMatch("MATCH_TYPE_SPECIFIED", match != null);
+        requireNoMatchString("MATCH_TYPE_SPECIFIED", match != null);
         yield ClientQuotaFilterComponent.ofEntityType(type);
       }
       default -> throw new InvalidRequestException("Unknown match type " + data.matchType());
     };
   }
 
-  private static void refuseMatch(String type, boolean isGiven) {
+  private static void requireNoMatchString(String type, boolean isGiven) {
     if (isGiven) {
       throw new InvalidRequestException(
           "Request specified %s, but also specified a match string.".formatted(type));

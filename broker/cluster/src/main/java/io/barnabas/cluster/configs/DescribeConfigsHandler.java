@@ -30,26 +30,28 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles DescribeConfigs for topics, this node, its loggers, groups and client metrics
  * subscriptions. The response omits the values of secrets.
+ *
  * <p>A resource that is named more than once is described once. Kafka describes each mention, so a
  * small request can get a huge response. For the same reason node 1 refuses the name 01, which
  * Kafka accepts.
+ *
  * <p>Versions 1 to 4. Version 2 changed nothing on the wire; 3 has types and documentation; 4 has
  * tagged fields.
  */
 final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
   /** Resources of these kinds are described under any name, even if they do not exist. */
-  private static final Set<Byte> OF_ANY_NAME =
+  private static final Set<Byte> TYPES_WITH_ANY_NAME =
       Set.of(ConfigResource.Type.GROUP.id(), ConfigResource.Type.CLIENT_METRICS.id());
 
   /**
    * The maximum number of groups and client metrics subscriptions in one request. They are
    * described even if they do not exist, so nothing else bounds the response.
    */
-  private static final int MAX_OF_ANY_NAME = 10_000;
+  private static final int MAX_GROUPS_AND_SUBSCRIPTIONS = 10_000;
 
   private static final String TOO_MANY =
       "At most %s groups and subscriptions to clients' metrics can be described at once."
-          .formatted(MAX_OF_ANY_NAME);
+          .formatted(MAX_GROUPS_AND_SUBSCRIPTIONS);
 
   private final Supplier<ClusterImage> images;
   private final LiveSettings settings;
@@ -70,43 +72,46 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
     ClusterImage image = images.get();
     ConfigDescriber describer = new ConfigDescriber(settings, image);
     boolean tooMany =
-        resources.keySet().stream().filter(key -> OF_ANY_NAME.contains(key.type())).count()
-            > MAX_OF_ANY_NAME;
+        resources.keySet().stream().filter(key -> TYPES_WITH_ANY_NAME.contains(key.type())).count()
+            > MAX_GROUPS_AND_SUBSCRIPTIONS;
     for (DescribeConfigsResource resource : resources.values()) {
       response
           .results()
           .add(
-              tooMany && OF_ANY_NAME.contains(resource.resourceType())
-                  ? tooMany(resource)
-                  : forbidden(resource, call.access())
+              tooMany && TYPES_WITH_ANY_NAME.contains(resource.resourceType())
+                  ? tooManyResourcesError(resource)
+                  : authorizationFailure(resource, call.access())
                       .orElseGet(() -> describe(resource, image, describer, request)));
     }
     call.respond(response);
   }
 
-  private static Optional<DescribeConfigsResult> forbidden(
+  private static Optional<DescribeConfigsResult> authorizationFailure(
       DescribeConfigsResource resource, Access access) {
     Errors error =
-        AlteredConfigs.forbidden(
+        AlteredConfigs.authorizationError(
             access,
             AclOperation.DESCRIBE_CONFIGS,
             resource.resourceType(),
             resource.resourceName());
     return error == Errors.NONE
         ? Optional.empty()
-        : Optional.of(of(resource).setErrorCode(error.code()).setErrorMessage(error.message()));
+        : Optional.of(
+            emptyResultFor(resource).setErrorCode(error.code()).setErrorMessage(error.message()));
   }
 
   private record Key(byte type, String name) {}
 
-  private static DescribeConfigsResult of(DescribeConfigsResource resource) {
+  private static DescribeConfigsResult emptyResultFor(DescribeConfigsResource resource) {
     return new DescribeConfigsResult()
         .setResourceType(resource.resourceType())
         .setResourceName(resource.resourceName());
   }
 
-  private static DescribeConfigsResult tooMany(DescribeConfigsResource resource) {
-    return of(resource).setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(TOO_MANY);
+  private static DescribeConfigsResult tooManyResourcesError(DescribeConfigsResource resource) {
+    return emptyResultFor(resource)
+        .setErrorCode(Errors.INVALID_REQUEST.code())
+        .setErrorMessage(TOO_MANY);
   }
 
   private DescribeConfigsResult describe(
@@ -114,10 +119,10 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
       ClusterImage image,
       ConfigDescriber describer,
       DescribeConfigsRequestData request) {
-    DescribeConfigsResult result = of(resource);
+    DescribeConfigsResult result = emptyResultFor(resource);
     try {
-      List<DescribeConfigsResourceResult> all = all(resource, image, describer);
-      return result.setConfigs(wanted(all, resource, request));
+      List<DescribeConfigsResourceResult> all = describeAllSettings(resource, image, describer);
+      return result.setConfigs(selectRequested(all, resource, request));
     } catch (ApiException e) {
       return result
           .setErrorCode(Errors.forException(e).code())
@@ -125,7 +130,7 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
     }
   }
 
-  private List<DescribeConfigsResourceResult> all(
+  private List<DescribeConfigsResourceResult> describeAllSettings(
       DescribeConfigsResource resource, ClusterImage image, ConfigDescriber describer) {
     String name = resource.resourceName();
     ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
@@ -135,33 +140,33 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
         if (image.topicByName(name).isEmpty()) {
           throw new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
         }
-        yield describer.topic(name);
+        yield describer.describeTopic(name);
       }
       case BROKER -> {
         if (name.isEmpty()) {
-          yield describer.allNodes();
+          yield describer.describeClusterDefaults();
         }
         requireThisNode(name, " or empty string,");
-        yield describer.node();
+        yield describer.describeThisNode();
       }
       case BROKER_LOGGER -> {
         if (name.isEmpty()) {
           throw new InvalidRequestException("Broker id must not be empty");
         }
         requireThisNode(name, "");
-        yield ConfigDescriber.loggers(LoggerLevels.ofProgram());
+        yield ConfigDescriber.describeLoggers(LoggerLevels.ofThisProcess());
       }
       case GROUP -> {
         if (name.isEmpty()) {
           throw new InvalidRequestException("Group name must not be empty");
         }
-        yield describer.group(name);
+        yield describer.describeGroup(name);
       }
       case CLIENT_METRICS -> {
         if (name.isEmpty()) {
           throw new InvalidRequestException("Client metrics subscription name must not be empty");
         }
-        yield describer.clientMetrics(name);
+        yield describer.describeClientMetrics(name);
       }
       default -> throw new InvalidRequestException("Unsupported resource type: " + type);
     };
@@ -181,7 +186,7 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
     }
   }
 
-  private static List<DescribeConfigsResourceResult> wanted(
+  private static List<DescribeConfigsResourceResult> selectRequested(
       List<DescribeConfigsResourceResult> all,
       DescribeConfigsResource resource,
       DescribeConfigsRequestData request) {

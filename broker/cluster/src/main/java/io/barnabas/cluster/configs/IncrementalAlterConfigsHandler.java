@@ -31,7 +31,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
   @Override
   public void handle(IncrementalAlterConfigsRequestData request, Call call) {
     writer.alter(
-        request.resources().stream().map(IncrementalAlterConfigsHandler::asked).toList(),
+        request.resources().stream().map(IncrementalAlterConfigsHandler::requestedChanges).toList(),
         /* replacesAll= */ false,
         request.validateOnly(),
         call,
@@ -39,7 +39,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
   }
 
   /** Converts one resource of an IncrementalAlterConfigs request into its list of operations. */
-  static AlteredConfigs asked(AlterConfigsResource resource) {
+  static AlteredConfigs requestedChanges(AlterConfigsResource resource) {
     List<Op> ops =
         resource.configs().stream()
             .map(c -> new Op(c.name(), c.configOperation(), Optional.ofNullable(c.value())))

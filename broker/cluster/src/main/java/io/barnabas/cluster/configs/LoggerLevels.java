@@ -27,7 +27,7 @@ public interface LoggerLevels {
   void change(String logger, Optional<String> level);
 
   /** The levels of this program; empty if they cannot be changed while it runs. */
-  static Optional<LoggerLevels> ofProgram() {
+  static Optional<LoggerLevels> ofThisProcess() {
     return LoggerFactory.getILoggerFactory() instanceof LoggerLevels levels
         ? Optional.of(levels)
         : Optional.empty();

@@ -43,6 +43,7 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
 
   /**
    * Creates a handler that passes all resources except loggers to {@code others}.
+   *
    * @param loggers empty if log levels cannot be changed at run time
    */
   LoggerLevelsHandler(
@@ -62,7 +63,7 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
     List<AlteredConfigs> own = new ArrayList<>();
     for (AlterConfigsResource resource : request.resources()) {
       if (resource.resourceType() == LOGGERS) {
-        own.add(IncrementalAlterConfigsHandler.asked(resource));
+        own.add(IncrementalAlterConfigsHandler.requestedChanges(resource));
       } else {
         rest.add(resource.duplicate());
       }
@@ -75,7 +76,7 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
     own.forEach(one -> byName.computeIfAbsent(one.name(), _ -> new ArrayList<>(1)).add(one));
     List<AlteredConfigs.Response> responses = new ArrayList<>();
     for (List<AlteredConfigs> same : byName.values()) {
-      responses.add(change(same, request.validateOnly(), call.access()));
+      responses.add(changeLevels(same, request.validateOnly(), call.access()));
     }
     IncrementalAlterConfigsResponseData mine = IncrementalAlterConfigsHandler.toResponse(responses);
     if (rest.isEmpty()) {
@@ -94,7 +95,7 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
             }));
   }
 
-  private AlteredConfigs.Response change(
+  private AlteredConfigs.Response changeLevels(
       List<AlteredConfigs> same, boolean validateOnly, Access access) {
     AlteredConfigs wanted = same.getFirst();
     try {

@@ -42,7 +42,7 @@ final class QuotaChanges implements Auditor {
     for (var entry : request.entries()) {
       asked.putIfAbsent(
           entry.entity().stream()
-              .map(part -> part(part.entityType(), part.entityName()))
+              .map(part -> formatEntityPart(part.entityType(), part.entityName()))
               .collect(Collectors.toSet()),
           entry.ops());
     }
@@ -50,27 +50,27 @@ final class QuotaChanges implements Auditor {
         .map(each -> {
           List<String> parts =
               each.entity().stream()
-                  .map(part -> part(part.entityType(), part.entityName()))
+                  .map(part -> formatEntityPart(part.entityType(), part.entityName()))
                   .toList();
           return new Change(
               Deed.CHANGE_QUOTAS,
               String.join(" and ", parts),
-              values(asked.getOrDefault(Set.copyOf(parts), List.of())),
+              formatQuotas(asked.getOrDefault(Set.copyOf(parts), List.of())),
               Errors.forCode(each.errorCode()));
         });
   }
 
-  private static String values(List<OpData> ops) {
+  private static String formatQuotas(List<OpData> ops) {
     return ops.isEmpty()
         ? ""
         : ops.stream()
             .limit(MAX_QUOTAS)
-            .map(
-                op -> Change.shortened(op.key()) + (op.remove() ? " removed" : " to " + number(op)))
+            .map(op ->
+                Change.shortened(op.key()) + (op.remove() ? " removed" : " to " + formatValue(op)))
             .collect(Collectors.joining(", ", ": ", ""));
   }
 
-  private static String number(OpData op) {
+  private static String formatValue(OpData op) {
     long whole = (long) op.value();
     return (double) whole == op.value() ? Long.toString(whole) : Double.toString(op.value());
   }
@@ -79,7 +79,7 @@ final class QuotaChanges implements Auditor {
    * Formats one component of a quota entity for the audit log, such as "user alice". A null name
    * stands for the default entity.
    */
-  private static String part(String type, @Nullable String name) {
+  private static String formatEntityPart(String type, @Nullable String name) {
     return "%s %s".formatted(type, name == null ? "(default)" : name);
   }
 }

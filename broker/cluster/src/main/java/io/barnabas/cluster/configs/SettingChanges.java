@@ -34,8 +34,9 @@ import org.apache.kafka.common.protocol.Errors;
  * Describes setting changes for the audit log. Old and new values are shown only for successful
  * changes, and never for passwords. A refused request shows only names, because it may contain a
  * secret under any name.
+ *
  * @param newest supplies this node's current metadata image, which contains a change by the time
- * that the client gets its response
+ *     that the client gets its response
  * @param node tells which broker settings are passwords
  */
 record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implements Auditor {
@@ -58,8 +59,8 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
       case AlterConfigsResponseData it -> {
         Map<ConfigResource, List<Op>> asked = new HashMap<>();
         for (var each : ((AlterConfigsRequestData) request).resources()) {
-          AlteredConfigs all = AlterConfigsHandler.asked(each);
-          asked.put(all.resource(), withOmitted(before, all));
+          AlteredConfigs all = AlterConfigsHandler.requestedChanges(each);
+          asked.put(all.resource(), opsWithImplicitDeletes(before, all));
         }
         yield it.responses().stream()
             .map(each ->
@@ -68,7 +69,7 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
       case IncrementalAlterConfigsResponseData it -> {
         Map<ConfigResource, List<Op>> asked = new HashMap<>();
         for (var each : ((IncrementalAlterConfigsRequestData) request).resources()) {
-          AlteredConfigs some = IncrementalAlterConfigsHandler.asked(each);
+          AlteredConfigs some = IncrementalAlterConfigsHandler.requestedChanges(each);
           asked.put(some.resource(), some.ops());
         }
         yield it.responses().stream()
@@ -83,7 +84,7 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
    * Returns the request's operations plus a DELETE for each existing setting that the request
    * omits, because AlterConfigs deletes omitted settings.
    */
-  private static List<Op> withOmitted(ClusterImage before, AlteredConfigs all) {
+  private static List<Op> opsWithImplicitDeletes(ClusterImage before, AlteredConfigs all) {
     Set<String> omitted = new TreeSet<>(before.configsOf(all.resource()).keySet());
     all.ops().forEach(op -> omitted.remove(op.name()));
     return Stream.concat(
@@ -105,13 +106,15 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
             .sorted(Comparator.comparing(op -> isUnchanged(before, resource, op)))
             .limit(MAX_SETTINGS + 1L)
             .map(op ->
-                error == Errors.NONE ? made(before, resource, op) : Change.shortened(op.name()))
+                error == Errors.NONE
+                    ? describeAppliedChange(before, resource, op)
+                    : Change.shortened(op.name()))
             .collect(Collectors.toCollection(ArrayList::new));
     if (settings.size() > MAX_SETTINGS) {
       settings.set(MAX_SETTINGS, "and more");
     }
     String detail = settings.isEmpty() ? "" : ": " + String.join(", ", settings);
-    return new Change(Deed.CONFIGURE, named(resource), detail, error);
+    return new Change(Deed.CONFIGURE, formatResource(resource), detail, error);
   }
 
   /**
@@ -122,19 +125,19 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
     return op.value().equals(value(before, resource, op));
   }
 
-  private String made(ClusterImage before, ConfigResource resource, Op op) {
-    if (resource.type() == ConfigResource.Type.BROKER && !isKnownAsPublic(op.name())) {
+  private String describeAppliedChange(ClusterImage before, ConfigResource resource, Op op) {
+    if (resource.type() == ConfigResource.Type.BROKER && !isKnownNonPassword(op.name())) {
       return Change.shortened(op.name());
     }
     String now =
-        shown(op.type() == OpType.SET.id() ? op.value() : value(newest.get(), resource, op));
+        formatValue(op.type() == OpType.SET.id() ? op.value() : value(newest.get(), resource, op));
     // Logger levels are not in the metadata image, so the old level is unknown.
     return resource.type() == ConfigResource.Type.BROKER_LOGGER
         ? "%s to %s".formatted(op.name(), now)
-        : "%s from %s to %s".formatted(op.name(), shown(value(before, resource, op)), now);
+        : "%s from %s to %s".formatted(op.name(), formatValue(value(before, resource, op)), now);
   }
 
-  private boolean isKnownAsPublic(String name) {
+  private boolean isKnownNonPassword(String name) {
     return node.descriptions()
         .find(name)
         .filter(each -> each.type() != ConfigDef.Type.PASSWORD)
@@ -145,7 +148,7 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
     return Optional.ofNullable(image.configsOf(resource).get(op.name()));
   }
 
-  private static String shown(Optional<String> value) {
+  private static String formatValue(Optional<String> value) {
     return value.map(text -> Printable.shortened(text, MAX_VALUE_LENGTH)).orElse(DEFAULT);
   }
 
@@ -153,7 +156,7 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
    * Formats a resource's type and name for the audit log. An empty name, which means all brokers,
    * is shown as "(all)".
    */
-  private static String named(ConfigResource resource) {
+  private static String formatResource(ConfigResource resource) {
     String kind = resource.type().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return "%s %s".formatted(kind, resource.name().isEmpty() ? "(all)" : resource.name());
   }

@@ -25,6 +25,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * Handles DescribeTopicPartitions, which lists topics and their partitions page by page, ordered by
  * topic name and partition number.
+ *
  * <p>Version 0. An empty list of topics means all topics.
  */
 final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitionsRequestData> {
@@ -104,13 +105,13 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
       }
       Optional<TopicImage> topic = view.image().topicByName(name);
       if (topic.isEmpty()) {
-        response.topics().add(unknown(name, access));
+        response.topics().add(unknownTopicResponse(name, access));
         continue;
       }
-      List<ListenerView.Shown> all = view.partitions(topic.get());
+      List<ListenerView.PartitionView> all = view.partitions(topic.get());
       int from = Math.min(first, all.size());
       int to = Math.min(all.size(), from + remaining);
-      response.topics().add(described(topic.get(), all.subList(from, to), access));
+      response.topics().add(describeTopic(topic.get(), all.subList(from, to), access));
       if (to < all.size()) {
         return response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(to));
       }
@@ -120,8 +121,8 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
     return response;
   }
 
-  private static DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic unknown(
-      String name, Access access) {
+  private static DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic
+      unknownTopicResponse(String name, Access access) {
     Errors error =
         Topic.isValid(name) ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
     return new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
@@ -131,15 +132,15 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
         .setErrorCode(error.code());
   }
 
-  private static DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic described(
-      TopicImage topic, List<ListenerView.Shown> partitions, Access access) {
+  private static DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic
+      describeTopic(TopicImage topic, List<ListenerView.PartitionView> partitions, Access access) {
     DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic response =
         new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
             .setName(topic.name())
             .setTopicId(topic.id())
             .setIsInternal(TopicImage.isInternal(topic.name()))
             .setTopicAuthorizedOperations(AuthorizedOperations.onTopic(access, topic.name()));
-    for (ListenerView.Shown partition : partitions) {
+    for (ListenerView.PartitionView partition : partitions) {
       response
           .partitions()
           .add(

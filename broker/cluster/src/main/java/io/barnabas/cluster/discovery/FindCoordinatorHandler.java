@@ -42,7 +42,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * get UNSUPPORTED_VERSION, which ends their search.
  */
 final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
-  private static final int FIRST_WITH_MANY = 4;
+  private static final int FIRST_VERSION_WITH_MANY_KEYS = 4;
   private static final int FIRST_WITH_SHARE = 6;
   private static final int NONE = -1;
 
@@ -72,7 +72,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
   @Override
   public void handle(FindCoordinatorRequestData request, Call call) {
     FindCoordinatorResponseData response = new FindCoordinatorResponseData();
-    if (call.version() < FIRST_WITH_MANY) {
+    if (call.version() < FIRST_VERSION_WITH_MANY_KEYS) {
       Found found = find(request.keyType(), request.key(), call);
       response
           .setErrorCode(found.error().code())
@@ -99,7 +99,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
   }
 
   private Found find(byte keyType, String key, Call call) {
-    Errors forbidden = forbidden(keyType, key, call.access());
+    Errors forbidden = authorizationError(keyType, key, call.access());
     if (forbidden != Errors.NONE) {
       return Found.none(forbidden, forbidden.message());
     }
@@ -151,7 +151,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     return find(ShareStateTopic.NAME, ShareStateTopic.find(image), parsed.get(), call);
   }
 
-  private static Errors forbidden(byte keyType, String key, Access access) {
+  private static Errors authorizationError(byte keyType, String key, Access access) {
     if (keyType == CoordinatorType.GROUP.id()) {
       return access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, key)
           ? Errors.NONE

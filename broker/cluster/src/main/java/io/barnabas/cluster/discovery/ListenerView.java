@@ -23,7 +23,7 @@ final class ListenerView {
   private static final int NO_LEADER = -1;
 
   private final ClusterImage image;
-  private final Set<Integer> away = new HashSet<>();
+  private final Set<Integer> treatedAsFenced = new HashSet<>();
   private final SortedMap<Integer, Broker> reachable = new TreeMap<>();
   private final SortedMap<Integer, Broker> brokers = new TreeMap<>();
 
@@ -35,23 +35,27 @@ final class ListenerView {
 
   /**
    * Creates the view of a metadata image for the listener to which the client is connected.
+   *
    * @param absent selects, by ID, brokers to show as fenced even if they are not
    */
   ListenerView(ClusterImage image, Client client, IntPredicate absent) {
     this.image = image;
     for (MetadataRecord.BrokerImage broker : image.brokers().values()) {
       if (absent.test(broker.id())) {
-        away.add(broker.id());
+        treatedAsFenced.add(broker.id());
       }
       broker.endpoints().stream()
           .filter(endpoint -> endpoint.listener().equals(client.listenerName()))
           .findFirst()
-          .map(endpoint -> isOwnConsole(client) ? atAddressOf(client, endpoint) : endpoint)
+          .map(endpoint ->
+              isOwnConsole(client) ? endpointAtConnectedAddress(client, endpoint) : endpoint)
           .ifPresent(endpoint ->
               reachable.put(
                   broker.id(),
                   new Broker(
-                      endpoint, broker.rack(), broker.fenced() || away.contains(broker.id()))));
+                      endpoint,
+                      broker.rack(),
+                      broker.fenced() || treatedAsFenced.contains(broker.id()))));
     }
     reachable.forEach((id, broker) -> {
       if (!broker.fenced()) {
@@ -74,7 +78,7 @@ final class ListenerView {
         && (remote.isLoopbackAddress() || remote.equals(client.localAddress().getAddress()));
   }
 
-  private static MetadataRecord.Endpoint atAddressOf(
+  private static MetadataRecord.Endpoint endpointAtConnectedAddress(
       Client client, MetadataRecord.Endpoint advertised) {
     InetSocketAddress local = client.localAddress();
     return new MetadataRecord.Endpoint(
@@ -102,6 +106,7 @@ final class ListenerView {
    * Returns the broker ID to report as the controller, to which clients send admin requests. That
    * is the active controller if clients can reach it. Otherwise it is any reachable broker, because
    * all brokers forward such requests.
+   *
    * @param self the ID of the broker that is responding
    */
   int controllerId(int self) {
@@ -113,16 +118,17 @@ final class ListenerView {
   }
 
   /** A topic's partitions in the order of their numbers. */
-  List<Shown> partitions(TopicImage topic) {
-    List<Shown> shown = new ArrayList<>(topic.partitions().size());
+  List<PartitionView> partitions(TopicImage topic) {
+    List<PartitionView> shown = new ArrayList<>(topic.partitions().size());
     for (Map.Entry<Integer, PartitionImage> entry : new TreeMap<>(topic.partitions()).entrySet()) {
-      shown.add(show(entry.getKey(), entry.getValue()));
+      shown.add(partitionView(entry.getKey(), entry.getValue()));
     }
     return shown;
   }
 
-  private Shown show(int index, PartitionImage state) {
-    boolean alive = image.brokers().containsKey(state.leader()) && !away.contains(state.leader());
+  private PartitionView partitionView(int index, PartitionImage state) {
+    boolean alive =
+        image.brokers().containsKey(state.leader()) && !treatedAsFenced.contains(state.leader());
     boolean known = brokers.containsKey(state.leader());
     Errors error =
         known ? Errors.NONE : alive ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE;
@@ -130,15 +136,17 @@ final class ListenerView {
         state.replicas().stream()
             .filter(id -> !brokers.containsKey(id) || state.needsRepair(id))
             .toList();
-    return new Shown(index, state, known ? state.leader() : NO_LEADER, error, offline);
+    return new PartitionView(index, state, known ? state.leader() : NO_LEADER, error, offline);
   }
 
   record Broker(MetadataRecord.Endpoint endpoint, Optional<String> rack, boolean fenced) {}
 
   /**
    * A partition as it is reported to the clients of one listener.
+   *
    * @param leader the leader's ID, or -1 if there is no leader that the client can reach
    * @param offline the replicas that are corrupt, or whose brokers the client cannot reach
    */
-  record Shown(int index, PartitionImage state, int leader, Errors error, List<Integer> offline) {}
+  record PartitionView(
+      int index, PartitionImage state, int leader, Errors error, List<Integer> offline) {}
 }

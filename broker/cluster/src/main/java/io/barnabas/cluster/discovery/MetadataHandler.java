@@ -55,7 +55,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
 
   @Override
   public void handle(MetadataRequestData request, Call call) {
-    if (asksByIdTooEarly(request, call.version())) {
+    if (usesTopicIdsBeforeVersion12(request, call.version())) {
       call.respond(
           new MetadataRequest(request, call.version())
               .getErrorResponse(0, Errors.INVALID_REQUEST.exception())
@@ -81,13 +81,14 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
                         .setHost(broker.endpoint().host())
                         .setPort(broker.endpoint().port())
                         .setRack(broker.rack().orElse(null))));
-    Shown shown = new Shown(view, call.access(), request.includeTopicAuthorizedOperations());
-    addTopics(response.topics(), request, shown, call);
+    TopicContext context =
+        new TopicContext(view, call.access(), request.includeTopicAuthorizedOperations());
+    addTopics(response.topics(), request, context, call);
     adaptToOldVersion(response, call.version());
     call.respond(response);
   }
 
-  private static boolean asksByIdTooEarly(MetadataRequestData request, short version) {
+  private static boolean usesTopicIdsBeforeVersion12(MetadataRequestData request, short version) {
     return version < 12
         && request.topics() != null
         && request.topics().stream()
@@ -97,9 +98,10 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   /**
    * What is needed to describe topics in one Metadata response: the listener's view of the cluster,
    * and the client's ACLs.
+   *
    * @param operations whether the client has requested its authorized operations on each topic
    */
-  private record Shown(ListenerView view, Access access, boolean operations) {
+  private record TopicContext(ListenerView view, Access access, boolean operations) {
     int operationsOn(String topic) {
       return operations
           ? AuthorizedOperations.onTopic(access, topic)
@@ -120,25 +122,27 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   private void addTopics(
       MetadataResponseTopicCollection response,
       MetadataRequestData request,
-      Shown shown,
+      TopicContext context,
       Call call) {
     List<MetadataRequestTopic> asked = request.topics();
     if (asked == null || (call.version() == 0 && asked.isEmpty())) {
-      shown.view().image().topics().values().stream()
-          .filter(topic -> AccessChecks.showsTopic(shown.access(), topic.name()))
-          .forEach(topic -> response.mustAdd(found(topic, shown)));
+      context.view().image().topics().values().stream()
+          .filter(topic -> AccessChecks.showsTopic(context.access(), topic.name()))
+          .forEach(topic -> response.mustAdd(describeTopic(topic, context)));
       return;
     }
     boolean creates =
         request.allowAutoTopicCreation() && settings.get(DiscoveryFeature.AUTO_CREATE_TOPICS);
-    for (Object key : keys(asked)) {
+    for (Object key : distinctTopicIdsOrNames(asked)) {
       response.mustAdd(
-          key instanceof Uuid id ? byId(id, shown) : byName((String) key, shown, creates, call));
+          key instanceof Uuid id
+              ? describeTopicById(id, context)
+              : describeTopicByName((String) key, context, creates, call));
     }
   }
 
   /** The requested topics, each once: by id if the request has one, else by name. */
-  private static Set<Object> keys(List<MetadataRequestTopic> asked) {
+  private static Set<Object> distinctTopicIdsOrNames(List<MetadataRequestTopic> asked) {
     Set<Object> keys = new LinkedHashSet<>();
     for (MetadataRequestTopic topic : asked) {
       boolean hasId = !topic.topicId().equals(Uuid.ZERO_UUID);
@@ -147,13 +151,15 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     return keys;
   }
 
-  private static MetadataResponseTopic byId(Uuid id, Shown shown) {
-    return shown
+  private static MetadataResponseTopic describeTopicById(Uuid id, TopicContext context) {
+    return context
         .view()
         .image()
         .topicById(id)
         .map(topic ->
-            shown.mayDescribe(topic.name()) ? found(topic, shown) : forbidden(null).setTopicId(id))
+            context.mayDescribe(topic.name())
+                ? describeTopic(topic, context)
+                : unauthorizedTopicResponse(null).setTopicId(id))
         .orElseGet(() ->
             new MetadataResponseTopic()
                 .setTopicId(id)
@@ -165,23 +171,24 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
    * Returns a topic entry with TOPIC_AUTHORIZATION_FAILED. It reveals nothing about the topic, not
    * even whether it exists.
    */
-  private static MetadataResponseTopic forbidden(@Nullable String name) {
+  private static MetadataResponseTopic unauthorizedTopicResponse(@Nullable String name) {
     return new MetadataResponseTopic()
         .setName(name)
         .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
   }
 
-  private MetadataResponseTopic byName(String name, Shown shown, boolean creates, Call call) {
-    if (!shown.mayDescribe(name)) {
-      return forbidden(name);
+  private MetadataResponseTopic describeTopicByName(
+      String name, TopicContext context, boolean creates, Call call) {
+    if (!context.mayDescribe(name)) {
+      return unauthorizedTopicResponse(name);
     }
-    Optional<TopicImage> topic = shown.view().image().topicByName(name);
+    Optional<TopicImage> topic = context.view().image().topicByName(name);
     if (topic.isPresent()) {
-      return found(topic.get(), shown);
+      return describeTopic(topic.get(), context);
     }
     boolean valid = Topic.isValid(name);
-    if (creates && !shown.mayCreate(name)) {
-      return forbidden(name).setIsInternal(TopicImage.isInternal(name));
+    if (creates && !context.mayCreate(name)) {
+      return unauthorizedTopicResponse(name).setIsInternal(TopicImage.isInternal(name));
     }
     if (valid && creates) {
       creator.startCreating(name, call);
@@ -189,19 +196,19 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     return new MetadataResponseTopic()
         .setName(name)
         .setIsInternal(TopicImage.isInternal(name))
-        .setTopicAuthorizedOperations(shown.operationsOn(name))
+        .setTopicAuthorizedOperations(context.operationsOn(name))
         .setErrorCode(
             (valid ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION).code());
   }
 
-  private static MetadataResponseTopic found(TopicImage topic, Shown shown) {
+  private static MetadataResponseTopic describeTopic(TopicImage topic, TopicContext context) {
     MetadataResponseTopic response =
         new MetadataResponseTopic()
             .setName(topic.name())
             .setTopicId(topic.id())
             .setIsInternal(TopicImage.isInternal(topic.name()))
-            .setTopicAuthorizedOperations(shown.operationsOn(topic.name()));
-    for (ListenerView.Shown partition : shown.view().partitions(topic)) {
+            .setTopicAuthorizedOperations(context.operationsOn(topic.name()));
+    for (ListenerView.PartitionView partition : context.view().partitions(topic)) {
       response
           .partitions()
           .add(
@@ -228,7 +235,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
         partition.setErrorCode(
             LegacyErrors.translateForVersion(ApiKeys.METADATA, version, error).code());
         if (version == 0) {
-          leaveOutUnknown(response, partition);
+          removeUnlistedBrokers(response, partition);
         }
       }
     }
@@ -239,10 +246,10 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
    * then reports REPLICA_NOT_AVAILABLE. A client of version 0 looks up the address of every broker
    * that is named.
    */
-  private static void leaveOutUnknown(
+  private static void removeUnlistedBrokers(
       MetadataResponseData response, MetadataResponsePartition partition) {
-    List<Integer> replicas = known(response, partition.replicaNodes());
-    List<Integer> isr = known(response, partition.isrNodes());
+    List<Integer> replicas = brokersListedIn(response, partition.replicaNodes());
+    List<Integer> isr = brokersListedIn(response, partition.isrNodes());
     boolean all =
         replicas.size() == partition.replicaNodes().size()
             && isr.size() == partition.isrNodes().size();
@@ -252,7 +259,8 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     partition.setReplicaNodes(replicas).setIsrNodes(isr);
   }
 
-  private static List<Integer> known(MetadataResponseData response, List<Integer> brokers) {
+  private static List<Integer> brokersListedIn(
+      MetadataResponseData response, List<Integer> brokers) {
     return brokers.stream().filter(id -> response.brokers().find(id) != null).toList();
   }
 }

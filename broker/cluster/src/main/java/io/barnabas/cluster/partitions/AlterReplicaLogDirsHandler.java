@@ -56,7 +56,7 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
     Map<TopicPartition, LogDirectory> targets = new LinkedHashMap<>();
     for (AlterReplicaLogDir wanted : request.dirs()) {
       Optional<LogDirectory> directory = directory(wanted.path());
-      Errors error = directory.map(this::check).orElse(Errors.LOG_DIR_NOT_FOUND);
+      Errors error = directory.map(this::checkTargetDirectory).orElse(Errors.LOG_DIR_NOT_FOUND);
       for (AlterReplicaLogDirTopic topic : wanted.topics()) {
         for (int number : topic.partitions()) {
           TopicPartition partition = new TopicPartition(topic.name(), number);
@@ -78,7 +78,7 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
         });
   }
 
-  private Errors check(LogDirectory directory) {
+  private Errors checkTargetDirectory(LogDirectory directory) {
     if (directory.failure().isPresent()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }

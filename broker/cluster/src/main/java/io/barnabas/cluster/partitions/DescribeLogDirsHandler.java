@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles DescribeLogDirs, which lists this node's data directories and the size of each partition
  * in them.
+ *
  * <p>Versions 1 to 5. Version 2 has tagged fields; 3 has a top-level error; 4 has the disk's size
  * and free space; 5 says whether a directory is cordoned.
  */
@@ -66,14 +67,15 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
 
   @Override
   public void handle(DescribeLogDirsRequestData request, Call call) {
-    Predicate<TopicPartition> wanted = wanted(Optional.ofNullable(request.topics()));
+    Predicate<TopicPartition> wanted =
+        requestedPartitionFilter(Optional.ofNullable(request.topics()));
     List<DescribeLogDirsResult> results = new ArrayList<>();
     for (LogDirectory directory : directories.all()) {
       DescribeLogDirsResult result = result(directory.path());
       if (directory.failure().isPresent()) {
         result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
       } else {
-        addDisk(result, directory.path());
+        addDiskSpace(result, directory.path());
         result.setIsCordoned(settings.isCordoned(directory.path(), images.get()));
         result.setTopics(topics(directory, wanted));
       }
@@ -92,7 +94,7 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
         .setUsableBytes(UNKNOWN);
   }
 
-  private void addDisk(DescribeLogDirsResult result, Path directory) {
+  private void addDiskSpace(DescribeLogDirsResult result, Path directory) {
     try {
       result.setTotalBytes(disk.totalBytes(directory));
       result.setUsableBytes(disk.usableBytes(directory));
@@ -101,7 +103,7 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
     }
   }
 
-  private static Predicate<TopicPartition> wanted(
+  private static Predicate<TopicPartition> requestedPartitionFilter(
       Optional<DescribableLogDirTopicCollection> asked) {
     if (asked.isEmpty()) {
       return partition -> true;

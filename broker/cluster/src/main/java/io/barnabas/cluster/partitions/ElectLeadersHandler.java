@@ -38,6 +38,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
 
   /**
    * Creates a handler that submits elections to the controller.
+   *
    * @param replicas asks other brokers for their log end offsets; empty on a standalone node
    */
   ElectLeadersHandler(
@@ -58,7 +59,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
     }
     Futures.respond(
         call,
-        compare(type.get(), partitions)
+        compareLogsIfUnclean(type.get(), partitions)
             .thenCompose(comparison ->
                 writer.submitAndReconcile(
                     new ElectLeaders(type.get(), partitions, comparison),
@@ -73,7 +74,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
    * Asks the replicas for their log ends and compares them, so that an unclean election loses the
    * fewest records. The result is empty for a preferred election and on a standalone node.
    */
-  private CompletableFuture<Optional<ElectLeaders.Comparison>> compare(
+  private CompletableFuture<Optional<ElectLeaders.Comparison>> compareLogsIfUnclean(
       ElectionType type, Optional<List<TopicPartition>> partitions) {
     if (replicas.isEmpty() || type != ElectionType.UNCLEAN) {
       return CompletableFuture.completedFuture(Optional.empty());

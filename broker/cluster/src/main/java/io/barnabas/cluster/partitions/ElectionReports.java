@@ -79,7 +79,9 @@ public record ElectionReports(
     return new WaitingLeadersQuery.Report(
         replicas.offline().keySet().stream()
             .filter(name ->
-                ElectionPreview.find(image, name).filter(it -> waitsAsLeader(name, it)).isPresent())
+                ElectionPreview.find(image, name)
+                    .filter(it -> isLeaderWithUnservedLog(name, it))
+                    .isPresent())
             .filter(name -> AccessChecks.showsTopic(call.access(), name.topic()))
             .sorted(
                 Comparator.comparing(TopicPartition::topic)
@@ -88,7 +90,7 @@ public record ElectionReports(
             .toList());
   }
 
-  private boolean waitsAsLeader(TopicPartition name, PartitionImage partition) {
+  private boolean isLeaderWithUnservedLog(TopicPartition name, PartitionImage partition) {
     return partition.leader() == nodeId && LogComparison.isUnserved(partition, unservedLog(name));
   }
 

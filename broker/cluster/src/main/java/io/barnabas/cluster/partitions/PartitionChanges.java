@@ -21,14 +21,14 @@ final class PartitionChanges implements Auditor {
   @Override
   public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
     return switch (response) {
-      case ElectLeadersResponseData it -> elected((ElectLeadersRequestData) request, it);
+      case ElectLeadersResponseData it -> electionChanges((ElectLeadersRequestData) request, it);
       case AlterReplicaLogDirsResponseData it ->
           moves((AlterReplicaLogDirsRequestData) request, it);
       default -> Stream.empty();
     };
   }
 
-  private static Stream<Change> elected(
+  private static Stream<Change> electionChanges(
       ElectLeadersRequestData request, ElectLeadersResponseData response) {
     String way = request.electionType() == 0 ? ", the preferred one" : ", in sync or not";
     if (response.errorCode() != 0 && response.replicaElectionResults().isEmpty()) {

@@ -39,7 +39,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
   /** Kafka's usual name for the listener of its quorum. */
   private static final String LISTENER = "CONTROLLER";
 
-  private static final int FIRST_WITH_PLACES = 2;
+  private static final int FIRST_VERSION_WITH_ENDPOINTS = 2;
 
   private final Controller controller;
   private final NodeSettings settings;
@@ -54,7 +54,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
 
   @Override
   public void handle(DescribeQuorumRequestData request, Call call) {
-    if (!asksForTheMetadata(request)) {
+    if (!asksForMetadataPartition(request)) {
       call.respond(refusal(request));
       return;
     }
@@ -81,7 +81,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     call.respond(response);
   }
 
-  private static boolean asksForTheMetadata(DescribeQuorumRequestData request) {
+  private static boolean asksForMetadataPartition(DescribeQuorumRequestData request) {
     return request.topics().size() == 1
         && request.topics().getFirst().topicName().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
         && request.topics().getFirst().partitions().size() == 1
@@ -138,7 +138,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
   }
 
   private static Uuid directoryId(QuorumMember member, int version) {
-    return version < FIRST_WITH_PLACES
+    return version < FIRST_VERSION_WITH_ENDPOINTS
         ? Uuid.ZERO_UUID
         : new Uuid(
             member.directoryId().getMostSignificantBits(),
@@ -161,7 +161,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
   /** The quorum addresses of the voters; none in versions without that field. */
   static NodeCollection nodes(List<Voter> voters, int version) {
     NodeCollection nodes = new NodeCollection();
-    for (Voter voter : version < FIRST_WITH_PLACES ? List.<Voter>of() : voters) {
+    for (Voter voter : version < FIRST_VERSION_WITH_ENDPOINTS ? List.<Voter>of() : voters) {
       ListenerCollection listeners = new ListenerCollection();
       listeners.add(new Listener().setName(LISTENER).setHost(voter.host()).setPort(voter.port()));
       nodes.add(new Node().setNodeId(voter.nodeId()).setListeners(listeners));

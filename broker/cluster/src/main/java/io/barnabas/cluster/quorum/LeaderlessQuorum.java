@@ -31,17 +31,18 @@ public final class LeaderlessQuorum {
 
   private final World world;
   private final int nodeId;
-  private final AtomicReference<@Nullable CompletableFuture<Set<Integer>>> underWay =
+  private final AtomicReference<@Nullable CompletableFuture<Set<Integer>>> runningProbe =
       new AtomicReference<>();
 
   /**
    * What this node can report about the quorum while it cannot ask an active controller.
+   *
    * @param error the error code of the response
    * @param sentence the error message, which explains the situation to an operator
    * @param epoch the epoch of the quorum's last leader; -1 if the node belongs to no cluster yet
    */
-  public record Known(Errors error, String sentence, int epoch, List<Voter> voters) {
-    public Known {
+  public record LocalView(Errors error, String sentence, int epoch, List<Voter> voters) {
+    public LocalView {
       voters = List.copyOf(voters);
     }
   }
@@ -56,27 +57,27 @@ public final class LeaderlessQuorum {
    * this node if it is a voter. Concurrent calls share one probe, so that many requests do not open
    * more connections than one. Does not block.
    */
-  CompletableFuture<Set<Integer>> reachable(Known known) {
+  CompletableFuture<Set<Integer>> probeReachableVoters(LocalView known) {
     CompletableFuture<Set<Integer>> search = new CompletableFuture<>();
-    CompletableFuture<Set<Integer>> other = underWay.compareAndExchange(null, search);
+    CompletableFuture<Set<Integer>> other = runningProbe.compareAndExchange(null, search);
     if (other != null) {
       return other;
     }
     Set<Integer> found = ConcurrentHashMap.newKeySet();
     CompletableFuture<?>[] attempts =
         known.voters().stream()
-            .map(voter -> attempt(voter, found))
+            .map(voter -> probeVoter(voter, found))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture<Void> _ =
         CompletableFuture.allOf(attempts)
             .thenRun(() -> {
-              underWay.set(null);
+              runningProbe.set(null);
               search.complete(Set.copyOf(found));
             });
     return search;
   }
 
-  private CompletableFuture<Void> attempt(Voter voter, Set<Integer> found) {
+  private CompletableFuture<Void> probeVoter(Voter voter, Set<Integer> found) {
     if (voter.nodeId() == nodeId) {
       found.add(nodeId);
       return CompletableFuture.completedFuture(null);
@@ -101,11 +102,11 @@ public final class LeaderlessQuorum {
   }
 
   /** Probes which voters are reachable, and then completes with the DescribeQuorum response. */
-  CompletableFuture<ApiMessage> response(Known known, short version) {
-    return reachable(known).thenApply(found -> response(known, found, version));
+  CompletableFuture<ApiMessage> response(LocalView known, short version) {
+    return probeReachableVoters(known).thenApply(found -> response(known, found, version));
   }
 
-  private DescribeQuorumResponseData response(Known known, Set<Integer> found, short version) {
+  private DescribeQuorumResponseData response(LocalView known, Set<Integer> found, short version) {
     String missing =
         known.voters().stream()
             .filter(voter -> !found.contains(voter.nodeId()))

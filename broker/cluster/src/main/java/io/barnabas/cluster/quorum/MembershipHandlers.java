@@ -63,7 +63,7 @@ final class MembershipHandlers {
         0,
         0,
         (request, _) ->
-            outcome(controller, new UnregisterBroker(request.brokerId()))
+            submitAndGetError(controller, new UnregisterBroker(request.brokerId()))
                 .thenApply(error ->
                     new UnregisterBrokerResponseData()
                         .setErrorCode(error.error().code())
@@ -80,14 +80,15 @@ final class MembershipHandlers {
         0,
         0,
         (request, _) ->
-            outcome(controller, new UnregisterController(request.controllerId()))
+            submitAndGetError(controller, new UnregisterController(request.controllerId()))
                 .thenApply(error ->
                     new UnregisterControllerResponseData()
                         .setErrorCode(error.error().code())
                         .setErrorMessage(error.message())));
   }
 
-  private static CompletableFuture<ApiError> outcome(Controller controller, Command<?> command) {
+  private static CompletableFuture<ApiError> submitAndGetError(
+      Controller controller, Command<?> command) {
     return controller
         .submit(command)
         .handle((_, failure) -> failure == null ? ApiError.NONE : ApiError.fromThrowable(failure));

@@ -48,7 +48,7 @@ public record QuorumFeature(
         new ArrayList<>(
             List.of(
                 Route.forwarded(new DescribeQuorumHandler(controller, settings, world.tasks()))
-                    .onArrival(this::fromAnyNode),
+                    .onArrival(this::withLeaderlessFallback),
                 Route.of(
                     new DescribeControllersHandler(controller, settings),
                     Route.Scope.CONTROLLER_LISTENER),
@@ -67,7 +67,7 @@ public record QuorumFeature(
     return routes;
   }
 
-  private ApiHandler<DescribeQuorumRequestData> fromAnyNode(
+  private ApiHandler<DescribeQuorumRequestData> withLeaderlessFallback(
       ApiHandler<DescribeQuorumRequestData> next) {
     return settings.cluster().hasQuorum()
         ? new QuorumFromAnyNodeHandler(world, controller, settings.nodeId(), next)

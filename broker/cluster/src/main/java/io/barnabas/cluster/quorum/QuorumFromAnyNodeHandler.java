@@ -21,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Forwards DescribeQuorum to the active controller. If there is none, responds with a retriable
  * error and this node's own view of the quorum, so that an operator can ask any surviving node.
+ *
  * <p>Versions 0 to 2, like {@link DescribeQuorumHandler}.
  */
 final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> {
@@ -61,7 +62,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
       respondLocally(call, result);
     } else {
       forward(request, call, result);
-      giveUpOnceLeaderless(call, result, MAX_CHECKS);
+      scheduleLeaderCheck(call, result, MAX_CHECKS);
     }
     Futures.respond(call, result);
   }
@@ -88,10 +89,12 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
   /**
    * Schedules the next check that the quorum's leader is still reachable while a forwarded request
    * is pending.
+   *
    * @param left the number of checks that may still be made
    */
-  private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> result, int left) {
-    Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, result, left));
+  private void scheduleLeaderCheck(Call call, CompletableFuture<ApiMessage> result, int left) {
+    Clock.Timer _ =
+        world.clock().schedule(PAUSE_NANOS, () -> checkLeaderReachable(call, result, left));
   }
 
   /**
@@ -99,17 +102,17 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
    * unreachable. Otherwise schedules another check. The probe is needed because an observer is not
    * notified when its leader fails.
    */
-  private void lookForLeader(Call call, CompletableFuture<ApiMessage> result, int left) {
+  private void checkLeaderReachable(Call call, CompletableFuture<ApiMessage> result, int left) {
     if (result.isDone() || left == 0) {
       return;
     }
     OptionalInt leader = controller.leadership().leaderId();
     CompletableFuture<Void> _ =
         leaderless
-            .reachable(known())
+            .probeReachableVoters(localQuorumView())
             .thenAccept(found -> {
               if (leader.isPresent() && found.contains(leader.getAsInt())) {
-                giveUpOnceLeaderless(call, result, left - 1);
+                scheduleLeaderCheck(call, result, left - 1);
               } else {
                 respondLocally(call, result);
               }
@@ -118,7 +121,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
 
   private void respondLocally(Call call, CompletableFuture<ApiMessage> result) {
     CompletableFuture<Void> _ =
-        leaderless.response(known(), call.version()).thenAccept(result::complete);
+        leaderless.response(localQuorumView(), call.version()).thenAccept(result::complete);
   }
 
   private static boolean isFromController(ApiMessage response) {
@@ -126,9 +129,9 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
     return error != Errors.NOT_CONTROLLER && error != Errors.REQUEST_TIMED_OUT;
   }
 
-  private LeaderlessQuorum.Known known() {
+  private LeaderlessQuorum.LocalView localQuorumView() {
     QuorumStatus status = controller.quorumStatus();
-    return new LeaderlessQuorum.Known(
+    return new LeaderlessQuorum.LocalView(
         Errors.NOT_CONTROLLER,
         "Node %s knows of no active controller.".formatted(nodeId),
         status.leadership().epoch(),

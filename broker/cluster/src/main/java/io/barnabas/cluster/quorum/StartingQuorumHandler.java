@@ -10,17 +10,20 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Serves DescribeQuorum while the node is still starting and serves no other requests. The response
  * says how far startup has come.
+ *
  * <p>Versions 0 to 2, like {@link DescribeQuorumHandler}.
  */
 public final class StartingQuorumHandler extends Handler<DescribeQuorumRequestData> {
   private final LeaderlessQuorum quorum;
-  private final Supplier<LeaderlessQuorum.Known> known;
+  private final Supplier<LeaderlessQuorum.LocalView> known;
 
   /**
    * Creates a handler that responds with the node's current view of the quorum.
+   *
    * @param known called for each request; must not block
    */
-  public StartingQuorumHandler(LeaderlessQuorum quorum, Supplier<LeaderlessQuorum.Known> known) {
+  public StartingQuorumHandler(
+      LeaderlessQuorum quorum, Supplier<LeaderlessQuorum.LocalView> known) {
     super(ApiKeys.DESCRIBE_QUORUM, 0, 2);
     this.quorum = quorum;
     this.known = known;

@@ -19,6 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles UpdateFeatures, which changes feature levels atomically.
+ *
  * <p>Versions 0 to 2. Version 0 can only raise levels, because Kafka ignores its downgrade flag
  * too; 1 has upgrade types and validate-only requests; 2 has no result for each feature.
  */
@@ -49,7 +50,7 @@ final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
             world,
             request.timeoutMs(),
             controller.submit(new UpdateFeatures(nodeId, updates, request.validateOnly()))),
-        result -> respond(result, features, call.version()),
+        result -> toResponse(result, features, call.version()),
         error ->
             new UpdateFeaturesResponseData()
                 .setErrorCode(error.code())
@@ -60,7 +61,7 @@ final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
     return version == 0 ? UpgradeType.UPGRADE : UpgradeType.fromCode(update.upgradeType());
   }
 
-  private static UpdateFeaturesResponseData respond(
+  private static UpdateFeaturesResponseData toResponse(
       Result result, List<String> features, short version) {
     UpdateFeaturesResponseData response =
         new UpdateFeaturesResponseData().setErrorCode(result.error().code());

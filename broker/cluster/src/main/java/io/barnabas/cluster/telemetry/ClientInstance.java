@@ -1,7 +1,7 @@
 package io.barnabas.cluster.telemetry;
 
+import io.barnabas.cluster.telemetry.ClientTelemetry.ClientSubscription;
 import io.barnabas.cluster.telemetry.ClientTelemetry.Push;
-import io.barnabas.cluster.telemetry.ClientTelemetry.Wanted;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class ClientInstance {
   /** The minimum time for which an idle client's state is kept, as in Kafka. */
-  private static final long LEAST_KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long MIN_KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int KEPT_INTERVALS = 3;
 
@@ -21,7 +21,7 @@ final class ClientInstance {
    */
   private static final long LONG_AGO_NANOS = TimeUnit.DAYS.toNanos(1);
 
-  private final Wanted wanted;
+  private final ClientSubscription subscription;
 
   /** The time of the client's last request that was not throttled. */
   private long lastNanos;
@@ -37,17 +37,17 @@ final class ClientInstance {
 
   private boolean isTerminating;
 
-  ClientInstance(Wanted wanted, long nowNanos) {
-    this.wanted = wanted;
+  ClientInstance(ClientSubscription subscription, long nowNanos) {
+    this.subscription = subscription;
     lastNanos = nowNanos - LONG_AGO_NANOS;
   }
 
-  Wanted wanted() {
-    return wanted;
+  ClientSubscription subscription() {
+    return subscription;
   }
 
   /** Returns whether the client has been idle for so long that its state may be discarded. */
-  boolean isGone(long nowNanos) {
+  boolean isExpired(long nowNanos) {
     return nowNanos - lastNanos > keptNanos();
   }
 
@@ -56,19 +56,19 @@ final class ClientInstance {
    * at least a minute.
    */
   long keptNanos() {
-    return Math.max(LEAST_KEPT_NANOS, KEPT_INTERVALS * intervalNanos());
+    return Math.max(MIN_KEPT_NANOS, KEPT_INTERVALS * intervalNanos());
   }
 
   private long intervalNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(wanted.intervalMs());
+    return TimeUnit.MILLISECONDS.toNanos(subscription.intervalMs());
   }
 
-  private boolean isEarly(long nowNanos) {
+  private boolean isWithinPushInterval(long nowNanos) {
     return nowNanos - lastNanos < intervalNanos();
   }
 
-  Errors asks(long nowNanos) {
-    if (isEarly(nowNanos) && !mustAsk) {
+  Errors onSubscriptionRequest(long nowNanos) {
+    if (isWithinPushInterval(nowNanos) && !mustAsk) {
       return Errors.THROTTLING_QUOTA_EXCEEDED;
     }
     lastNanos = nowNanos;
@@ -77,7 +77,7 @@ final class ClientInstance {
     return Errors.NONE;
   }
 
-  Errors pushes(Push push, long nowNanos) {
+  Errors onPush(Push push, long nowNanos) {
     Errors error = check(push, nowNanos);
     isTerminating = push.isTerminating();
     mustAsk =
@@ -91,15 +91,15 @@ final class ClientInstance {
     }
     // The first push after a subscription request is not throttled, because clients send it at a
     // random time, as early as half an interval later.
-    if (hasAsked || !isEarly(nowNanos)) {
+    if (hasAsked || !isWithinPushInterval(nowNanos)) {
       lastNanos = nowNanos;
       hasAsked = false;
     } else if (!push.isTerminating()) {
       return Errors.THROTTLING_QUOTA_EXCEEDED;
     }
-    if (push.subscriptionId() != wanted.id()) {
+    if (push.subscriptionId() != subscription.id()) {
       return Errors.UNKNOWN_SUBSCRIPTION_ID;
-    } else if (!push.isPackingKnown()) {
+    } else if (!push.isCompressionSupported()) {
       return Errors.UNSUPPORTED_COMPRESSION_TYPE;
     }
     return push.isTooLarge() ? Errors.TELEMETRY_TOO_LARGE : Errors.NONE;

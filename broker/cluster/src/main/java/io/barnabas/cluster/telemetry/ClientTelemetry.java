@@ -45,11 +45,12 @@ public final class ClientTelemetry {
 
   /**
    * The metrics that a client must push, and how often.
+   *
    * @param id the subscription ID. It changes when the metrics or the interval change, and is the
-   * same on all nodes.
+   *     same on all nodes.
    * @param metrics the prefixes of the metric names; a single {@code *} means all metrics
    */
-  public record Wanted(int id, List<String> metrics, int intervalMs) {
+  public record ClientSubscription(int id, List<String> metrics, int intervalMs) {
     /** Whether the subscriptions ask for the metric of this name. */
     public boolean includes(String metric) {
       return metrics.stream()
@@ -59,26 +60,31 @@ public final class ClientTelemetry {
 
   /**
    * The properties of a PushTelemetry request that decide whether it is accepted.
+   *
    * @param subscriptionId the ID of the subscription that the client is using
    * @param isTerminating whether this is the client's last push
-   * @param isPackingKnown whether this node supports the compression type
+   * @param isCompressionSupported whether this node supports the compression type
    * @param isTooLarge whether the metrics exceed {@code telemetry.max.bytes}
    */
   public record Push(
-      int subscriptionId, boolean isTerminating, boolean isPackingKnown, boolean isTooLarge) {}
+      int subscriptionId,
+      boolean isTerminating,
+      boolean isCompressionSupported,
+      boolean isTooLarge) {}
 
   /**
    * The outcome of a GetTelemetrySubscriptions request.
+   *
    * @param wanted the client's subscription; meaningful only if there is no error
    */
-  public record Response(Errors error, Wanted wanted) {}
+  public record Response(Errors error, ClientSubscription wanted) {}
 
   public Response subscribe(PushingClient client) {
     lock.lock();
     try {
       long now = clock.nanoTime();
-      ClientInstance instance = instance(client, now);
-      return new Response(instance.asks(now), instance.wanted());
+      ClientInstance instance = getOrCreateInstance(client, now);
+      return new Response(instance.onSubscriptionRequest(now), instance.subscription());
     } finally {
       lock.unlock();
     }
@@ -89,24 +95,24 @@ public final class ClientTelemetry {
    *
    * @param keptNanos for how long the client counts as running
    */
-  public record Verdict(Errors error, Wanted wanted, long keptNanos) {}
+  public record Verdict(Errors error, ClientSubscription wanted, long keptNanos) {}
 
-  public Verdict judge(PushingClient client, Push push) {
+  public Verdict checkPush(PushingClient client, Push push) {
     lock.lock();
     try {
       long now = clock.nanoTime();
-      ClientInstance instance = instance(client, now);
-      return new Verdict(instance.pushes(push, now), instance.wanted(), instance.keptNanos());
+      ClientInstance instance = getOrCreateInstance(client, now);
+      return new Verdict(instance.onPush(push, now), instance.subscription(), instance.keptNanos());
     } finally {
       lock.unlock();
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
-  private ClientInstance instance(PushingClient client, long now) {
+  private ClientInstance getOrCreateInstance(PushingClient client, long now) {
     ClusterImage newest = image.get();
     if (newest.configs() != seen.configs()) {
-      Subscriptions present = subscriptions.in(newest);
+      Subscriptions present = subscriptions.updatedFrom(newest);
       if (present != subscriptions) {
         // Discard all clients' state, so that none keeps the metric names of old subscriptions in
         // the heap.
@@ -119,7 +125,7 @@ public final class ClientTelemetry {
     if (known != null) {
       return known;
     }
-    forget(now);
+    evictOldClients(now);
     ClientInstance added = new ClientInstance(subscriptions.of(client), now);
     instances.put(client.instanceId(), added);
     return added;
@@ -129,10 +135,11 @@ public final class ClientTelemetry {
    * Evicts the least recently used clients while they have expired, or while there is no space for
    * a new client.
    */
-  private void forget(long now) {
-    int most = Math.min(MAX_INSTANCES, MAX_LISTED_NAMES / Math.max(1, subscriptions.names()));
+  private void evictOldClients(long now) {
+    int most =
+        Math.min(MAX_INSTANCES, MAX_LISTED_NAMES / Math.max(1, subscriptions.metricNameCount()));
     Iterator<ClientInstance> oldest = instances.values().iterator();
-    while (oldest.hasNext() && (oldest.next().isGone(now) || instances.size() >= most)) {
+    while (oldest.hasNext() && (oldest.next().isExpired(now) || instances.size() >= most)) {
       oldest.remove();
     }
   }

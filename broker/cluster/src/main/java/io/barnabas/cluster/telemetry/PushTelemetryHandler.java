@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles PushTelemetry: passes a client's subscribed metrics to the receiver.
+ *
  * <p>Version 0. If the metrics decompress to more than {@code telemetry.max.bytes}, Kafka 4.4.0
  * returns INVALID_RECORD, after which a client never pushes again. Barnabas returns
  * TELEMETRY_TOO_LARGE, after which the client continues.
@@ -46,6 +47,7 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
 
   /**
    * Creates a handler that passes valid metrics to the receiver.
+   *
    * @param maxBytes the maximum size of a push, both before and after decompression
    */
   PushTelemetryHandler(
@@ -59,17 +61,17 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
 
   @Override
   public void handle(PushTelemetryRequestData request, Call call) {
-    call.respond(new PushTelemetryResponseData().setErrorCode(take(request, call).code()));
+    call.respond(new PushTelemetryResponseData().setErrorCode(processPush(request, call).code()));
   }
 
-  private Errors take(PushTelemetryRequestData request, Call call) {
+  private Errors processPush(PushTelemetryRequestData request, Call call) {
     if (Uuid.RESERVED.contains(request.clientInstanceId())) {
       return Errors.INVALID_REQUEST;
     }
     PushingClient client = PushingClient.of(request.clientInstanceId(), call);
     Optional<CompressionType> packing = compression(request.compressionType());
     ClientTelemetry.Verdict verdict =
-        telemetry.judge(
+        telemetry.checkPush(
             client,
             new ClientTelemetry.Push(
                 request.subscriptionId(),
@@ -85,14 +87,14 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
     try {
       receiver.receive(
           client,
-          unpack(packing.get(), request.metrics()),
+          decompress(packing.get(), request.metrics()),
           verdict.wanted()::includes,
           verdict.keptNanos());
       return Errors.NONE;
     } catch (TelemetryTooLargeException e) {
       return Errors.TELEMETRY_TOO_LARGE;
     } catch (InvalidRecordException e) {
-      complaint(call.client(), e).ifPresent(LOG::info);
+      rateLimitedLogMessage(call.client(), e).ifPresent(LOG::info);
       return Errors.INVALID_RECORD;
     }
   }
@@ -101,7 +103,7 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
    * Returns the log message for a client's unreadable metrics, or empty if one was logged recently
    * for the same address.
    */
-  Optional<String> complaint(Client client, InvalidRecordException reason) {
+  Optional<String> rateLimitedLogMessage(Client client, InvalidRecordException reason) {
     return unreadable.isDue(client.remoteAddress().getHostString())
         ? Optional.of(
             "A client at %s pushes no more metrics to this node, as they cannot be read: %s"
@@ -115,7 +117,7 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
         : Optional.of(CompressionType.forId(id));
   }
 
-  private ByteBuffer unpack(CompressionType type, ByteBuffer packed) {
+  private ByteBuffer decompress(CompressionType type, ByteBuffer packed) {
     byte[] metrics;
     try (InputStream stream = Decompression.stream(type, packed)) {
       metrics = stream.readNBytes(maxBytes);

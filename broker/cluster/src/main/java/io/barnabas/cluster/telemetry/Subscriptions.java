@@ -2,7 +2,7 @@ package io.barnabas.cluster.telemetry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.cluster.telemetry.ClientTelemetry.Wanted;
+import io.barnabas.cluster.telemetry.ClientTelemetry.ClientSubscription;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.settings.ClientMetricsSettings;
 import io.barnabas.metadata.settings.ClientMetricsSettings.Subscription;
@@ -33,7 +33,7 @@ final class Subscriptions {
    * Returns the subscriptions in a newer metadata image, or this same object if they have not
    * changed.
    */
-  Subscriptions in(ClusterImage image) {
+  Subscriptions updatedFrom(ClusterImage image) {
     Map<String, Map<String, String>> now = settings(image);
     return now.equals(settings) ? this : new Subscriptions(now);
   }
@@ -54,12 +54,12 @@ final class Subscriptions {
    * Returns the number of metric names in all subscriptions, which is the most that one client can
    * be asked for.
    */
-  int names() {
+  int metricNameCount() {
     return all.stream().mapToInt(each -> each.metrics().size()).sum();
   }
 
   /** The metrics that a client must push, and how often. */
-  Wanted of(PushingClient client) {
+  ClientSubscription of(PushingClient client) {
     TreeSet<String> metrics = new TreeSet<>();
     int intervalMs = ClientMetricsSettings.DEFAULT_INTERVAL_MS;
     for (Subscription each : all) {
@@ -71,7 +71,7 @@ final class Subscriptions {
     List<String> names = metrics.contains(ALL) ? List.of(ALL) : List.copyOf(metrics);
     CRC32C checksum = new CRC32C();
     checksum.update((names.toString() + intervalMs).getBytes(UTF_8));
-    return new Wanted(
+    return new ClientSubscription(
         (int) checksum.getValue() ^ client.instanceId().hashCode(), names, intervalMs);
   }
 }

@@ -44,7 +44,7 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
     List<CreatePartitionsTopicResult> forbidden = new ArrayList<>();
     for (CreatePartitionsTopic topic : request.topics()) {
       if (call.access().allows(AclOperation.ALTER, ResourceType.TOPIC, topic.name())) {
-        topics.add(wanted(topic));
+        topics.add(toGrowth(topic));
       } else {
         forbidden.add(
             new CreatePartitionsTopicResult()
@@ -60,18 +60,20 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
             request.validateOnly(),
             CreatePartitions.TopicResult::error,
             request.timeoutMs()),
-        results -> with(forbidden, toResponse(results)).setThrottleTimeMs(quota.throttleTimeMs()),
-        (error, reason) -> with(forbidden, refusal(topics, error, reason)));
+        results ->
+            addForbiddenTopics(forbidden, toResponse(results))
+                .setThrottleTimeMs(quota.throttleTimeMs()),
+        (error, reason) -> addForbiddenTopics(forbidden, refusal(topics, error, reason)));
   }
 
-  private static CreatePartitionsResponseData with(
+  private static CreatePartitionsResponseData addForbiddenTopics(
       List<CreatePartitionsTopicResult> forbidden, CreatePartitionsResponseData response) {
     List<CreatePartitionsTopicResult> all = new ArrayList<>(response.results());
     all.addAll(forbidden);
     return response.setResults(all);
   }
 
-  private static Growth wanted(CreatePartitionsTopic topic) {
+  private static Growth toGrowth(CreatePartitionsTopic topic) {
     Optional<List<List<Integer>>> assignments =
         Optional.ofNullable(topic.assignments())
             .map(all -> all.stream().map(one -> List.copyOf(one.brokerIds())).toList());

@@ -72,7 +72,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
     List<CreatableTopicResult> forbidden = new ArrayList<>();
     for (CreatableTopic topic : request.topics()) {
       if (mayCreateAll || access.allows(AclOperation.CREATE, ResourceType.TOPIC, topic.name())) {
-        topics.add(wanted(topic));
+        topics.add(toNewTopic(topic));
       } else {
         forbidden.add(forbidden(topic.name()));
       }
@@ -86,8 +86,9 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
         writer.submitAndReconcile(
             command, request.validateOnly(), CreateTopics.TopicResult::error, request.timeoutMs()),
         results ->
-            with(forbidden, toResponse(results, access)).setThrottleTimeMs(quota.throttleTimeMs()),
-        (error, reason) -> with(forbidden, refusal(topics, error, reason)));
+            addForbiddenTopics(forbidden, toResponse(results, access))
+                .setThrottleTimeMs(quota.throttleTimeMs()),
+        (error, reason) -> addForbiddenTopics(forbidden, refusal(topics, error, reason)));
   }
 
   private TopicDefaults defaults() {
@@ -105,13 +106,13 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
         .setErrorMessage("Authorization failed.");
   }
 
-  private static CreateTopicsResponseData with(
+  private static CreateTopicsResponseData addForbiddenTopics(
       List<CreatableTopicResult> forbidden, CreateTopicsResponseData response) {
     forbidden.forEach(response.topics()::add);
     return response;
   }
 
-  private static CreateTopics.NewTopic wanted(CreatableTopic topic) {
+  private static CreateTopics.NewTopic toNewTopic(CreatableTopic topic) {
     List<CreateTopics.Assignment> assignments = new ArrayList<>();
     topic
         .assignments()

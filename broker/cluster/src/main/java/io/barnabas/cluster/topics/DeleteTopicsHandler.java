@@ -91,10 +91,10 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     List<Named> unknown = new ArrayList<>();
     ClusterImage image = images.get();
     for (Named topic : topics) {
-      switch (verdict(topic, image, call.access())) {
+      switch (authorizeDeletion(topic, image, call.access())) {
         case ALLOWED -> {
-          if (holdsNeededState(topic, image) && !call.clientId().equals(OWN_TOOL)) {
-            forbidden.add(protectedState(topic, image));
+          if (isProtectedStateTopic(topic, image) && !call.clientId().equals(OWN_TOOL)) {
+            forbidden.add(protectedTopicError(topic, image));
           } else {
             allowed.add(topic);
           }
@@ -116,14 +116,14 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
             DeleteTopics.TopicResult::error,
             request.timeoutMs()),
         results ->
-            with(forbidden, toResponse(concat(results, notFound)))
+            addForbiddenTopics(forbidden, toResponse(concat(results, notFound)))
                 .setThrottleTimeMs(quota.throttleTimeMs()),
         error ->
             // Unknown topics keep their own error. A timeout would suggest that they may have been
             // deleted, although that was never attempted.
             error == Errors.NOT_CONTROLLER
-                ? with(forbidden, refusal(concat(allowed, unknown), error))
-                : with(
+                ? addForbiddenTopics(forbidden, refusal(concat(allowed, unknown), error))
+                : addForbiddenTopics(
                     concat(forbidden, notFound.stream().map(DeleteTopicsHandler::result).toList()),
                     refusal(allowed, error)));
   }
@@ -132,13 +132,13 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private static DeleteTopicsResponseData with(
+  private static DeleteTopicsResponseData addForbiddenTopics(
       List<DeletableTopicResult> forbidden, DeleteTopicsResponseData response) {
     forbidden.forEach(response.responses()::add);
     return response;
   }
 
-  private static Verdict verdict(Named topic, ClusterImage image, Access access) {
+  private static Verdict authorizeDeletion(Named topic, ClusterImage image, Access access) {
     boolean byId = topic.name().isEmpty();
     if (access.allowsInListing(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
       return Verdict.ALLOWED;
@@ -168,7 +168,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
    * from deletion. A topic that an earlier release created with unsafe settings is not protected,
    * because a node replaces it.
    */
-  private static boolean holdsNeededState(Named topic, ClusterImage image) {
+  private static boolean isProtectedStateTopic(Named topic, ClusterImage image) {
     return switch (name(topic, image).filter(image.topicIds()::containsKey).orElse("")) {
       case Topic.TRANSACTION_STATE_TOPIC_NAME -> !TransactionTopic.existsWithUnsafeSettings(image);
       case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> !ShareStateTopic.existsWithUnsafeSettings(image);
@@ -176,7 +176,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     };
   }
 
-  private static DeletableTopicResult protectedState(Named topic, ClusterImage image) {
+  private static DeletableTopicResult protectedTopicError(Named topic, ClusterImage image) {
     return forbidden(topic, image, true)
         .setErrorCode(Errors.POLICY_VIOLATION.code())
         .setErrorMessage(

@@ -38,12 +38,13 @@ final class TopicChanges implements Auditor {
                       Deed.DELETE,
                       "topic " + (each.name() == null ? each.topicId() : each.name()),
                       each.errorCode()));
-      case CreatePartitionsResponseData it -> extended((CreatePartitionsRequestData) request, it);
+      case CreatePartitionsResponseData it ->
+          addedPartitionChanges((CreatePartitionsRequestData) request, it);
       default -> Stream.empty();
     };
   }
 
-  private static Stream<Change> extended(
+  private static Stream<Change> addedPartitionChanges(
       CreatePartitionsRequestData request, CreatePartitionsResponseData response) {
     return response.results().stream()
         .map(each -> {

@@ -16,7 +16,8 @@ class AlteredConfigsTest {
   private static boolean maySet(String setting, Access access) {
     List<Op> ops = List.of(new Op(setting, OpType.SET, Optional.of("1")));
     AlteredConfigs asked = new AlteredConfigs(ConfigResource.Type.BROKER.id(), "", ops);
-    return AlteredConfigs.allowed(List.of(asked), access, new ArrayList<>()).contains(asked);
+    return AlteredConfigs.filterAuthorized(List.of(asked), access, new ArrayList<>())
+        .contains(asked);
   }
 
   @Test

@@ -258,8 +258,9 @@ class TelemetryHandlersTest {
           PushTelemetryHandler pushes = new Telemetry(node).pushes;
           Client client = new FakeCall(0).client();
           InvalidRecordException reason = new InvalidRecordException(MALFORMED);
-          assertThat(pushes.complaint(client, reason).orElseThrow()).endsWith(MALFORMED);
-          assertThat(pushes.complaint(client, reason)).isEmpty();
+          assertThat(pushes.rateLimitedLogMessage(client, reason).orElseThrow())
+              .endsWith(MALFORMED);
+          assertThat(pushes.rateLimitedLogMessage(client, reason)).isEmpty();
         });
   }
 

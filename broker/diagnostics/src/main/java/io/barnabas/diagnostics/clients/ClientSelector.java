@@ -38,7 +38,7 @@ final class ClientSelector {
   /** The client with only the selected topics; empty if it does not match. */
   Optional<ClientReport> selectedPart(ClientReport client) {
     boolean isAnyTopic = query.topics().isEmpty();
-    ClientReport part = isAnyTopic ? client : ofTopics(client);
+    ClientReport part = isAnyTopic ? client : restrictToSelectedTopics(client);
     boolean isRefused = !part.refusals().isEmpty();
     boolean usesTopics =
         isAnyTopic || isRefused || !part.produced().isEmpty() || !part.fetched().isEmpty();
@@ -47,16 +47,16 @@ final class ClientSelector {
         : Optional.empty();
   }
 
-  private ClientReport ofTopics(ClientReport client) {
+  private ClientReport restrictToSelectedTopics(ClientReport client) {
     return client.withDetails(
-        ofTopics(client.produced()),
-        ofTopics(client.fetched()),
+        restrictToSelectedTopics(client.produced()),
+        restrictToSelectedTopics(client.fetched()),
         client.refusals().stream()
             .filter(each -> each.topic().filter(query.topics()::contains).isPresent())
             .toList());
   }
 
-  private List<TopicTraffic> ofTopics(List<TopicTraffic> all) {
+  private List<TopicTraffic> restrictToSelectedTopics(List<TopicTraffic> all) {
     return all.stream().filter(each -> query.topics().contains(each.topic())).toList();
   }
 }

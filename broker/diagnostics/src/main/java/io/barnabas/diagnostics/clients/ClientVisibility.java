@@ -20,8 +20,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * Filters the client table by what one caller's ACLs allow it to see. A resource's name needs
  * DESCRIBE on that resource, even for the caller's own clients, because a client that asks by topic
  * ID may not know the name.
+ *
  * @param seesCluster whether the caller has DESCRIBE on the cluster, which also allows it to
- * describe ACLs
+ *     describe ACLs
  */
 record ClientVisibility(String principal, Access access, boolean seesCluster) {
   static ClientVisibility of(Call call) {
@@ -32,7 +33,7 @@ record ClientVisibility(String principal, Access access, boolean seesCluster) {
         access.allowsInListing(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME));
   }
 
-  boolean sees(ClientKey client) {
+  boolean maySee(ClientKey client) {
     return seesCluster || client.principal().equals(principal);
   }
 
@@ -52,7 +53,7 @@ record ClientVisibility(String principal, Access access, boolean seesCluster) {
    * so is the error message, because it may repeat the resource's name.
    */
   private Refusal visiblePart(Refusal refusal) {
-    boolean isShown = refusal.resource().filter(this::sees).isPresent();
+    boolean isShown = refusal.resource().filter(this::maySee).isPresent();
     return new Refusal(
         refusal.api(),
         refusal.error(),
@@ -66,7 +67,7 @@ record ClientVisibility(String principal, Access access, boolean seesCluster) {
         refusal.lastMs());
   }
 
-  private boolean sees(Refusal.Resource resource) {
+  private boolean maySee(Refusal.Resource resource) {
     ResourceType type = ResourceType.valueOf(resource.type());
     return type == ResourceType.CLUSTER
         || access.allowsInListing(AclOperation.DESCRIBE, type, resource.name());

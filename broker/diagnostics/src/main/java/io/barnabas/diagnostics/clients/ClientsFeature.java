@@ -38,7 +38,7 @@ public record ClientsFeature(
     ClientSelector selection = new ClientSelector(query);
     List<ClientReport> matching =
         table
-            .clients(key -> caller.sees(key) && selection.includes(key), query.withPartitions())
+            .clients(key -> caller.maySee(key) && selection.includes(key), query.withPartitions())
             .stream()
             // Apply the ACLs before the query's filters, so that a filter cannot reveal a hidden
             // topic.
@@ -58,7 +58,7 @@ public record ClientsFeature(
         clock.wallTimeMillis(),
         clients,
         newestFailures,
-        advertised(listener ->
+        advertisedAddresses(listener ->
             caller.seesCluster()
                 || clients.stream().anyMatch(each -> each.key().listener().equals(listener))),
         !caller.seesCluster(),
@@ -66,7 +66,7 @@ public record ClientsFeature(
         failures.size() - newestFailures.size());
   }
 
-  private Map<String, String> advertised(Predicate<String> isVisible) {
+  private Map<String, String> advertisedAddresses(Predicate<String> isVisible) {
     Map<String, String> addresses = new TreeMap<>();
     images.get().broker(nodeId).stream()
         .map(MetadataRecord.BrokerImage::endpoints)

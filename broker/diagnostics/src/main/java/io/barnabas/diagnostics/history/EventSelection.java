@@ -44,7 +44,7 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
     }
     boolean follows = query.after().isPresent();
     boolean hasNews = history.lastSequence() > after();
-    List<StoredEvent> found = hasNews ? nearest(follows) : List.of();
+    List<StoredEvent> found = hasNews ? firstMatchingEvents(follows) : List.of();
     List<Event> events =
         Json.prefixThatFits(
             found.stream().limit(query.limit()).map(ReportedEvents::of).toList(), MAX_EVENTS_BYTES);
@@ -66,11 +66,11 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
    * Returns the oldest matching events in ascending order, or the newest in descending order. The
    * list has up to one event more than the query's limit, which shows whether there are more.
    */
-  private List<StoredEvent> nearest(boolean oldest) {
+  private List<StoredEvent> firstMatchingEvents(boolean oldest) {
     Comparator<StoredEvent> bySequence = Comparator.comparingLong(StoredEvent::sequence);
     Comparator<StoredEvent> order = oldest ? bySequence : bySequence.reversed();
     TreeSet<StoredEvent> nearest = new TreeSet<>(order);
-    visible()
+    visibleEvents()
         .forEach(each -> {
           boolean isFull = nearest.size() > query.limit();
           if ((!isFull || order.compare(each, nearest.last()) < 0) && matches(each)) {
@@ -83,7 +83,7 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
     return List.copyOf(nearest);
   }
 
-  private Stream<StoredEvent> visible() {
+  private Stream<StoredEvent> visibleEvents() {
     boolean withNodes =
         query.topic().isEmpty()
             && query.partition().isEmpty()

@@ -77,6 +77,7 @@ record OutsideCall(
   /**
    * Checks the user's ACLs, passes the request to the external registry, and returns the body of
    * the response.
+   *
    * @throws Refusal if the request is not allowed or fails
    */
   String respond(SchemaRequest request) {
@@ -87,11 +88,14 @@ record OutsideCall(
     }
     return match(SUBJECTS, line)
         .map(it -> subjects(Integer.parseInt(it.group(1)), Integer.parseInt(it.group(2))))
-        .or(() -> match(OF_SUBJECT, line).map(it -> ofSubject(it, request.body())))
-        .or(() -> match(OF_ID, line).map(it -> ofId(it.group(1), Optional.ofNullable(it.group(2)))))
+        .or(() -> match(OF_SUBJECT, line).map(it -> serveSubjectRequest(it, request.body())))
+        .or(() ->
+            match(OF_ID, line)
+                .map(it -> fetchSchemaById(it.group(1), Optional.ofNullable(it.group(2)))))
         .or(() ->
             match(OF_GUID, line)
-                .map(_ -> schema(request.path(), () -> versionPaths(request.path()))))
+                .map(
+                    _ -> fetchSchemaIfReadable(request.path(), () -> versionPaths(request.path()))))
         .orElseThrow(() ->
             new Refusal(
                 NOT_ALLOWED,
@@ -108,19 +112,19 @@ record OutsideCall(
    * because not all registries support an offset, and theirs would count hidden subjects too.
    */
   private String subjects(int offset, int limit) {
-    if (!showsAnyTopic()) {
+    if (!mayDescribeAnyTopic()) {
       return "[]";
     }
     return Json.of(
         read("/subjects", Names.class).body().stream()
-            .filter(this::shows)
+            .filter(this::mayReadSubject)
             .sorted()
             .skip(offset)
             .limit(limit)
             .toList());
   }
 
-  private String ofSubject(Matcher parts, String body) {
+  private String serveSubjectRequest(Matcher parts, String body) {
     String[] start = parts.group(1).split(" ", 2);
     String subject = decoded(parts.group(2));
     String versions = Objects.requireNonNullElse(parts.group(3), "");
@@ -135,23 +139,24 @@ record OutsideCall(
       String readable =
           known
               .referrer(user, subject, version)
-              .filter(this::shows)
+              .filter(this::mayReadSubject)
               .filter(_ -> !new SubjectAcls(access).denies(subject))
               .orElse(subject);
-      require(readable);
-      return withReferences(get(path), subject, readable);
+      requireReadableSubject(readable);
+      return rememberReferences(get(path), subject, readable);
     }
-    require(subject);
-    return start[0].equals("GET") ? get(path) : send(path, trial(body));
+    requireReadableSubject(subject);
+    return start[0].equals("GET") ? get(path) : send(path, checkedCompatibilityBody(body));
   }
 
   /**
    * Records that the user may read the schema's references, and returns the schema's JSON
    * unchanged.
+   *
    * @param subject gives the context of the references, unless the JSON names another subject
    * @param readable the subject whose ACL allowed the user to read the schema
    */
-  private String withReferences(String schema, String subject, String readable) {
+  private String rememberReferences(String schema, String subject, String readable) {
     if (!access.equals(Access.UNLIMITED)) {
       Referring referring = parse(schema, Referring.class);
       String context = Subject.of(referring.subject().orElse(subject)).context();
@@ -186,10 +191,10 @@ record OutsideCall(
    * Parses and rebuilds the body of a compatibility check. The user must be allowed to read each
    * referenced subject, because the check's messages quote the references.
    */
-  private String trial(String body) {
+  private String checkedCompatibilityBody(String body) {
     try {
       Trial trial = Json.read(body, Trial.class);
-      trial.references().forEach(each -> require(each.subject()));
+      trial.references().forEach(each -> requireReadableSubject(each.subject()));
       return Json.of(trial);
     } catch (InvalidJsonException e) {
       throw new Refusal(INVALID, "The body is invalid. " + e.getMessage());
@@ -200,9 +205,9 @@ record OutsideCall(
    * Fetches a schema by its ID if the user may read it. The subject parameter selects the context,
    * so it is also used to find the subjects whose ACLs are checked.
    */
-  private String ofId(String path, Optional<String> subject) {
+  private String fetchSchemaById(String path, Optional<String> subject) {
     Optional<String> parameter = subject.map(it -> "subject=" + encoded(decoded(it)));
-    return schema(
+    return fetchSchemaIfReadable(
         path + parameter.map(it -> "?" + it).orElse(""),
         () -> List.of(versionsPath(path, parameter)));
   }
@@ -224,9 +229,10 @@ record OutsideCall(
 
   /**
    * Fetches a schema by ID or GUID, if the user may read at least one subject that uses it.
+   *
    * @param versionPaths the registry paths that list the subject versions with this schema
    */
-  private String schema(String path, Supplier<List<String>> versionPaths) {
+  private String fetchSchemaIfReadable(String path, Supplier<List<String>> versionPaths) {
     if (access.equals(Access.UNLIMITED)) {
       return get(path);
     }
@@ -235,14 +241,14 @@ record OutsideCall(
         versionPaths.get().stream()
             .flatMap(each -> read(each, Uses.class).body().stream())
             .map(Use::subject)
-            .filter(this::shows)
+            .filter(this::mayReadSubject)
             .findFirst()
             .orElseThrow(() ->
                 new Refusal(
                     DENIED,
                     "This schema needs an ACL that allows DESCRIBE on the topic of one of its"
                         + " subjects."));
-    return withReferences(get(path), readable, readable);
+    return rememberReferences(get(path), readable, readable);
   }
 
   /**
@@ -256,12 +262,12 @@ record OutsideCall(
         : Optional.of(SubjectAcls.topicOf(subject));
   }
 
-  private boolean shows(String subject) {
+  private boolean mayReadSubject(String subject) {
     return access.equals(Access.UNLIMITED)
         || topicOf(subject).filter(topic -> AccessChecks.showsTopic(access, topic)).isPresent();
   }
 
-  private void require(String subject) {
+  private void requireReadableSubject(String subject) {
     if (access.equals(Access.UNLIMITED)) {
       return;
     }
@@ -303,7 +309,7 @@ record OutsideCall(
    * Returns whether the user may describe at least one topic. Each of the operations that are
    * tested implies DESCRIBE.
    */
-  private boolean showsAnyTopic() {
+  private boolean mayDescribeAnyTopic() {
     return Stream.of(
             AclOperation.DESCRIBE,
             AclOperation.READ,
@@ -318,7 +324,7 @@ record OutsideCall(
    * to make the node send requests.
    */
   private void requireAnyTopic() {
-    if (!showsAnyTopic()) {
+    if (!mayDescribeAnyTopic()) {
       throw new Refusal(DENIED, "This request needs an ACL that allows DESCRIBE on a topic.");
     }
   }

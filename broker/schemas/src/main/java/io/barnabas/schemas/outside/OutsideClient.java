@@ -68,6 +68,7 @@ final class OutsideClient implements AutoCloseable {
   /**
    * Sends a request to each of the registry's URLs in turn until one responds, and returns the body
    * of a successful response.
+   *
    * @param body the JSON to POST, or empty for a GET
    * @throws Refusal for any other outcome
    */
@@ -85,7 +86,7 @@ final class OutsideClient implements AutoCloseable {
         HttpResponse<byte[]> response = exchange(request(url + path, body), limitNanos);
         if (response.statusCode() < 500) {
           current.set(index);
-          return accepted(url, response);
+          return bodyOrThrow(url, response);
         }
         failures.add("%s responds with the status %s".formatted(url, response.statusCode()));
       } catch (IOException e) {
@@ -139,7 +140,7 @@ final class OutsideClient implements AutoCloseable {
     }
   }
 
-  private static String accepted(String url, HttpResponse<byte[]> response) {
+  private static String bodyOrThrow(String url, HttpResponse<byte[]> response) {
     int status = response.statusCode();
     String body = new String(response.body(), UTF_8);
     return switch (status) {
@@ -175,12 +176,15 @@ final class OutsideClient implements AutoCloseable {
     }
     if (client == null) {
       HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-      client = address.tls().isEmpty() ? builder.build() : builder.sslContext(trusted()).build();
+      client =
+          address.tls().isEmpty()
+              ? builder.build()
+              : builder.sslContext(createSslContext()).build();
     }
     return client;
   }
 
-  private SSLContext trusted() throws IOException {
+  private SSLContext createSslContext() throws IOException {
     try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
       factory.configure(new ConfigDef().withClientSslSupport().parse(address.tls()));
       return factory.sslContext();

@@ -52,7 +52,7 @@ public final class OutsideRegistry implements AutoCloseable {
 
   private SchemaResponse respond(SchemaRequest request, OutsideCall call) {
     try {
-      lock.runLocked(() -> awaitTurn(call.deadlineNanos() - LIMIT_NANOS / 2));
+      lock.runLocked(() -> acquireRequestSlot(call.deadlineNanos() - LIMIT_NANOS / 2));
       try {
         return new SchemaResponse(OutsideClient.OK, call.respond(request));
       } finally {
@@ -66,7 +66,7 @@ public final class OutsideRegistry implements AutoCloseable {
     }
   }
 
-  private void awaitTurn(long deadlineNanos) {
+  private void acquireRequestSlot(long deadlineNanos) {
     while (requests >= MAX_REQUESTS) {
       if (!lock.awaitUntil(deadlineNanos)) {
         throw new Refusal(503, "Too many requests wait for the outside registry. Try again.");

@@ -32,6 +32,7 @@ final class Compatibility {
 
   /**
    * Resolves the references of the submitted schema and parses it.
+   *
    * @throws RestException if the schema is invalid
    */
   Compatibility(Submission submission) {
@@ -40,9 +41,9 @@ final class Compatibility {
     submission.content().references().forEach(this::requireUsable);
     parsed =
         submission.config().validatesNewSchemas()
-            ? parser.strictly(
+            ? parser.parseStrictly(
                 submission.context(), submission.content(), submission.versions().findFirst())
-            : parser.stored(submission.context(), submission.content());
+            : parser.parseStored(submission.context(), submission.content());
   }
 
   private void requireUsable(Reference reference) {
@@ -59,7 +60,7 @@ final class Compatibility {
             .index()
             .version(key)
             .filter(target -> !target.isDeleted())
-            .orElseThrow(() -> SchemaParser.missing(reference))
+            .orElseThrow(() -> SchemaParser.missingReferenceError(reference))
             .content()
             .type();
     boolean isInLatest =
@@ -80,7 +81,7 @@ final class Compatibility {
     return parsed;
   }
 
-  static Outcome tryOut(RestCall call) {
+  static Outcome testCompatibility(RestCall call) {
     Submission submission = Submission.of(call, call.subject(AclOperation.DESCRIBE), call.body());
     int number = call.versionNumber();
     List<SchemaVersion> earlier =
@@ -95,7 +96,7 @@ final class Compatibility {
     try {
       check = new Compatibility(submission);
     } catch (RestException e) {
-      if (e.code() != ErrorCode.INVALID_SCHEMA || !call.flag("verbose")) {
+      if (e.code() != ErrorCode.INVALID_SCHEMA || !call.isParameterTrue("verbose")) {
         throw e;
       }
       return verdict(call, List.of(String.valueOf(e.getMessage())));
@@ -106,7 +107,7 @@ final class Compatibility {
   private static Outcome verdict(RestCall call, List<String> problems) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("is_compatible", problems.isEmpty());
-    if (call.flag("verbose")) {
+    if (call.isParameterTrue("verbose")) {
       fields.put("messages", problems);
     }
     return Outcome.of(fields);
@@ -162,10 +163,10 @@ final class Compatibility {
    */
   private List<String> levelProblems(Stream<SchemaVersion> newestFirst) {
     Level level = Level.of(submission.config());
-    for (SchemaVersion earlier : newestFirst.limit(level.versions()).toList()) {
+    for (SchemaVersion earlier : newestFirst.limit(level.versionsToCompare()).toList()) {
       parser.charge(submission.content().text().length());
       List<Incompatibility> problems =
-          parser.comparing(() -> level.problems(parsed, parseEarlier(earlier)));
+          parser.runComparison(() -> level.problems(parsed, parseEarlier(earlier)));
       if (!problems.isEmpty()) {
         return problems.stream()
             .map(each -> "Against version %s: %s".formatted(earlier.version(), each.message()))
@@ -177,14 +178,14 @@ final class Compatibility {
 
   private Schema parseEarlier(SchemaVersion earlier) {
     try {
-      return parser.stored(earlier.context(), earlier.content());
+      return parser.parseStored(earlier.context(), earlier.content());
     } catch (RestException e) {
       if (e.code() != ErrorCode.INVALID_SCHEMA) {
         throw e;
       }
       throw ErrorCode.INVALID_SCHEMA.because(
           "The stored %s cannot be compared. Delete it, or set the compatibility level NONE. %s",
-          Registration.described(earlier), String.valueOf(e.getMessage()));
+          Registration.describeVersion(earlier), String.valueOf(e.getMessage()));
     }
   }
 }

@@ -34,7 +34,7 @@ final class Configs {
       call.acls().require(AclOperation.DESCRIBE, scope.qualified());
     }
     Config inEffect = call.registry().configInEffect(scope.qualified());
-    if (call.flag("defaultToGlobal") || alwaysHasSettings(scope)) {
+    if (call.isParameterTrue("defaultToGlobal") || alwaysHasSettings(scope)) {
       return response(inEffect, inEffect);
     }
     Config own =
@@ -71,7 +71,7 @@ final class Configs {
    * field, except the compatibility level and normalize.
    */
   static Outcome put(RestCall call) {
-    Subject scope = changed(call);
+    Subject scope = requireChangeableScope(call);
     JsonObject body = call.body();
     if (body.fields().isEmpty()) {
       return Outcome.of(Map.of(LEVEL, Level.of(call.registry().configInEffect(scope.qualified()))));
@@ -84,7 +84,7 @@ final class Configs {
             .filter(name -> Config.FURTHER_FIELDS.contains(name) || stored.has(name))
             .filter(name -> !name.equals(Config.LEVEL) && !name.equals(Config.NORMALIZE))
             .toList();
-    JsonObject given = furtherFields(call, scope, body);
+    JsonObject given = validatedExtraFields(call, scope, body);
     Optional<Boolean> normalize = RestCall.read(() -> body.bool(Config.NORMALIZE));
     if (normalize.isPresent()) {
       given = given.with(Config.NORMALIZE, normalize.get());
@@ -102,10 +102,10 @@ final class Configs {
     }
     String detail = given.text() + (removed.isEmpty() ? "" : " without " + removed);
     return Outcome.of(given.fields())
-        .after(
+        .withRecords(
             List.of(SchemaRecord.config(scope.qualified(), Optional.of(after))),
             Change.Deed.CONFIGURE,
-            described(scope.qualified()),
+            describeScope(scope.qualified()),
             ": " + Printable.shortened(detail, MAX_AUDITED_CHARACTERS));
   }
 
@@ -113,7 +113,7 @@ final class Configs {
    * Validates and returns the config fields that the body sets, other than the compatibility level
    * and normalize.
    */
-  private static JsonObject furtherFields(RestCall call, Subject scope, JsonObject body) {
+  private static JsonObject validatedExtraFields(RestCall call, Subject scope, JsonObject body) {
     JsonObject fields =
         body.withoutNulls()
             .without(
@@ -149,7 +149,7 @@ final class Configs {
     call.acls().require(AclOperation.ALTER_CONFIGS, target.qualified());
     // Clients fetch a reference by its subject, and would get the target's version instead.
     if (call.index()
-        .newestOf(subject.qualified(), true)
+        .versionsNewestFirst(subject.qualified(), true)
         .anyMatch(each -> call.index().referringTo(each.key(), true).findAny().isPresent())) {
       throw ErrorCode.STILL_REFERENCED.because(
           "Other schemas refer to versions of '%s', which an alias would hide. Use another name.",
@@ -158,15 +158,15 @@ final class Configs {
   }
 
   static Outcome delete(RestCall call) {
-    Subject scope = changed(call);
+    Subject scope = requireChangeableScope(call);
     Config inEffect = call.registry().configInEffect(scope.qualified());
     Optional<Config> own = call.registry().ownConfig(scope.qualified());
     if (own.isPresent()) {
       return response(own.get(), inEffect)
-          .after(
+          .withRecords(
               List.of(SchemaRecord.config(scope.qualified(), Optional.empty())),
               Change.Deed.CONFIGURE,
-              described(scope.qualified()),
+              describeScope(scope.qualified()),
               ": default config");
     }
     if (!alwaysHasSettings(scope)) {
@@ -176,7 +176,7 @@ final class Configs {
     return response(inEffect, inEffect);
   }
 
-  private static Subject changed(RestCall call) {
+  private static Subject requireChangeableScope(RestCall call) {
     Subject scope = call.scope();
     if (scope.isWholeContext()) {
       call.acls().requireClusterConfigs();
@@ -191,7 +191,7 @@ final class Configs {
    * Returns the name of a subject, a context or the whole registry as the audit log and error
    * messages show it.
    */
-  static String described(String subject) {
+  static String describeScope(String subject) {
     Subject scope = Subject.of(subject);
     if (!scope.isWholeContext()) {
       return "subject " + subject;

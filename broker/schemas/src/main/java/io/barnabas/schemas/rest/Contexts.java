@@ -28,7 +28,7 @@ final class Contexts {
         || isEmpty(call, context)
         || call.index()
             .withPrefix(context, true)
-            .anyMatch(each -> call.acls().shows(each.subject()));
+            .anyMatch(each -> call.acls().mayDescribe(each.subject()));
   }
 
   private static boolean isEmpty(RestCall call, Subject context) {
@@ -50,10 +50,10 @@ final class Contexts {
     }
     var _ = Modes.requireChangeable(call, context.qualified());
     return Outcome.of(context.context())
-        .after(
+        .withRecords(
             List.of(SchemaRecord.context(context.context(), false)),
             Change.Deed.DELETE,
-            Configs.described(context.qualified()),
+            Configs.describeScope(context.qualified()),
             "");
   }
 }

@@ -22,9 +22,9 @@ final class Deletion {
 
   private Deletion() {}
 
-  static Outcome ofVersion(RestCall call) {
+  static Outcome deleteVersion(RestCall call) {
     String subject = call.subject(AclOperation.DELETE);
-    boolean isPermanent = call.flag("permanent");
+    boolean isPermanent = call.isParameterTrue("permanent");
     SchemaVersion version =
         call.version(subject, isPermanent || call.versionNumber() != RestCall.LATEST);
     var _ = Modes.requireChangeable(call, subject);
@@ -43,19 +43,23 @@ final class Deletion {
     List<SchemaRecord> records = new ArrayList<>();
     records.add(
         isPermanent ? SchemaRecord.tombstone(version.key()) : SchemaRecord.of(version.asDeleted()));
-    if (isPermanent && call.index().newestOf(subject, true).limit(2).count() == 1) {
-      records.addAll(withoutSettings(call.registry(), subject));
+    if (isPermanent && call.index().versionsNewestFirst(subject, true).limit(2).count() == 1) {
+      records.addAll(configAndModeTombstones(call.registry(), subject));
     }
     return Outcome.of(version.version())
-        .after(records, Change.Deed.DELETE, Registration.described(version), detail(isPermanent));
+        .withRecords(
+            records,
+            Change.Deed.DELETE,
+            Registration.describeVersion(version),
+            detail(isPermanent));
   }
 
-  static Outcome ofSubject(RestCall call) {
+  static Outcome deleteSubject(RestCall call) {
     String subject = call.subject(AclOperation.DELETE);
-    boolean isPermanent = call.flag("permanent");
+    boolean isPermanent = call.isParameterTrue("permanent");
     SchemaVersion last = call.latest(subject, true);
     var _ = Modes.requireChangeable(call, subject);
-    boolean isDeleted = call.index().newestOf(subject, false).findAny().isEmpty();
+    boolean isDeleted = call.index().versionsNewestFirst(subject, false).findAny().isEmpty();
     if (isDeleted && !isPermanent) {
       throw ErrorCode.SUBJECT_SOFT_DELETED.because(
           "Subject '%s' is soft-deleted already. Add permanent=true to remove it.", subject);
@@ -64,26 +68,28 @@ final class Deletion {
       throw ErrorCode.SUBJECT_NOT_SOFT_DELETED.because(
           "Delete the subject '%s' without permanent=true first.", subject);
     }
-    List<SchemaVersion> versions = call.index().newestOf(subject, isPermanent).toList().reversed();
+    List<SchemaVersion> versions =
+        call.index().versionsNewestFirst(subject, isPermanent).toList().reversed();
     requireDeletable(call, versions, isPermanent);
     List<SchemaRecord> records = new ArrayList<>();
     if (isPermanent) {
       versions.forEach(each -> records.add(SchemaRecord.tombstone(each.key())));
-      records.addAll(withoutSettings(call.registry(), subject));
+      records.addAll(configAndModeTombstones(call.registry(), subject));
     } else {
       // This record replaces an earlier DELETE_SUBJECT record with the same key, so it must cover
       // the versions of that record too.
       records.add(SchemaRecord.subjectDeleted(last.key()));
     }
     return Outcome.of(versions.stream().map(SchemaVersion::version).toList())
-        .after(records, Change.Deed.DELETE, Configs.described(subject), detail(isPermanent));
+        .withRecords(
+            records, Change.Deed.DELETE, Configs.describeScope(subject), detail(isPermanent));
   }
 
   private static String detail(boolean isPermanent) {
     return isPermanent ? " permanently" : "";
   }
 
-  private static List<SchemaRecord> withoutSettings(Registry registry, String subject) {
+  private static List<SchemaRecord> configAndModeTombstones(Registry registry, String subject) {
     return Stream.concat(
             registry
                 .configs()
@@ -113,8 +119,8 @@ final class Deletion {
               .referringTo(version.key(), isPermanent)
               .filter(each -> !keys.contains(each.key()))
               .map(each ->
-                  call.acls().shows(each.subject())
-                      ? Registration.described(each)
+                  call.acls().mayDescribe(each.subject())
+                      ? Registration.describeVersion(each)
                       : "subjects that you may not describe")
               .distinct()
               .limit(MAX_NAMED_REFERRERS)
@@ -122,7 +128,9 @@ final class Deletion {
       if (!referrers.isEmpty()) {
         throw ErrorCode.STILL_REFERENCED.because(
             "Other schemas have a reference to %s. Delete them%s first: %s.",
-            Registration.described(version), detail(isPermanent), String.join(", ", referrers));
+            Registration.describeVersion(version),
+            detail(isPermanent),
+            String.join(", ", referrers));
       }
     }
   }

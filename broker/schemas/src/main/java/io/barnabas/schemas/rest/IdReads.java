@@ -21,19 +21,19 @@ final class IdReads {
   private IdReads() {}
 
   static Outcome byId(RestCall call) {
-    Identified schema = identified(call);
+    Identified schema = findRequestedSchema(call);
     Optional<VersionKey> asked = schema.versionIn(inContextOf(schema, askedSubject(call)));
     Map<String, Object> fields = fields(call, schema, asked);
-    if (call.flag("fetchMaxId")) {
+    if (call.isParameterTrue("fetchMaxId")) {
       fields.put("maxId", call.registry().highestId());
     }
-    return Outcome.of(fields).fixed(isFixed(call, schema));
+    return Outcome.of(fields).withFixedResult(isFixed(call, schema));
   }
 
   static Outcome textById(RestCall call) {
-    Identified schema = identified(call);
+    Identified schema = findRequestedSchema(call);
     return Outcome.ofText(call.text(schema.id().context(), schema.content()))
-        .fixed(isFixed(call, schema));
+        .withFixedResult(isFixed(call, schema));
   }
 
   /**
@@ -62,7 +62,7 @@ final class IdReads {
             : schema.usedBy().stream();
     Stream.concat(asked.stream(), others)
         .filter(each -> call.target().request().takesNewFields())
-        .filter(each -> call.acls().shows(each.subject()))
+        .filter(each -> call.acls().mayDescribe(each.subject()))
         .findFirst()
         .ifPresent(version -> {
           fields.put("subject", version.subject());
@@ -85,13 +85,13 @@ final class IdReads {
 
   private static boolean hasId(RestCall call, Subject subject) {
     return call.index()
-        .byId(new SchemaId(number(call), subject.context()))
-        .filter(schema -> schema.isOfName(subject.name()))
+        .byId(new SchemaId(requestedId(call), subject.context()))
+        .filter(schema -> schema.isUsedBySubjectNamed(subject.name()))
         .isPresent();
   }
 
-  private static int number(RestCall call) {
-    return Target.natural(call.target().variables().getOrDefault("id", ""))
+  private static int requestedId(RestCall call) {
+    return Target.parseNonNegativeInt(call.target().variables().getOrDefault("id", ""))
         .orElseThrow(Routes::noSuchPath);
   }
 
@@ -99,19 +99,22 @@ final class IdReads {
     return asked.isInDefaultContext() && !asked.isWholeContext();
   }
 
-  private static Identified identified(RestCall call) {
-    int number = number(call);
+  private static Identified findRequestedSchema(RestCall call) {
+    int number = requestedId(call);
     Subject asked = askedSubject(call);
     List<Identified> ofName =
         searchesContexts(asked)
-            ? call.index().byNumber(number).filter(each -> each.isOfName(asked.name())).toList()
+            ? call.index()
+                .byNumber(number)
+                .filter(each -> each.isUsedBySubjectNamed(asked.name()))
+                .toList()
             : List.of();
     Identified schema =
         ofName.stream()
             .findFirst()
             .or(() -> call.index().byId(new SchemaId(number, asked.context())))
             .orElseThrow(() -> ErrorCode.NO_SUCH_SCHEMA.because("Schema %s not found", number));
-    var _ = call.acls().requireAny(List.of(schema));
+    var _ = call.acls().requireFirstReadable(List.of(schema));
     if (!schema.id().context().equals(Subject.DEFAULT_CONTEXT)
         && ofName.stream().anyMatch(each -> !each.guid().equals(schema.guid()))) {
       throw ErrorCode.INVALID_SUBJECT.because(
@@ -124,30 +127,30 @@ final class IdReads {
   }
 
   static Outcome subjectsOfId(RestCall call) {
-    return call.list(usersOfId(call).map(VersionKey::subject).distinct(), each -> each);
+    return call.list(versionsWithId(call).map(VersionKey::subject).distinct(), each -> each);
   }
 
   static Outcome versionsOfId(RestCall call) {
-    return call.list(usersOfId(call), each -> each);
+    return call.list(versionsWithId(call), each -> each);
   }
 
-  private static Stream<VersionKey> usersOfId(RestCall call) {
+  private static Stream<VersionKey> versionsWithId(RestCall call) {
     return call.index()
-        .all(identified(call).usedBy(), call.flag("deleted"))
+        .all(findRequestedSchema(call).usedBy(), call.isParameterTrue("deleted"))
         .map(SchemaVersion::key)
-        .filter(each -> call.acls().shows(each.subject()));
+        .filter(each -> call.acls().mayDescribe(each.subject()));
   }
 
   static Outcome byGuid(RestCall call) {
-    Identified schema = call.acls().requireAny(withGuid(call));
-    return Outcome.of(fields(call, schema, Optional.empty())).fixed(true);
+    Identified schema = call.acls().requireFirstReadable(withGuid(call));
+    return Outcome.of(fields(call, schema, Optional.empty())).withFixedResult(true);
   }
 
   static Outcome idsOfGuid(RestCall call) {
     List<Identified> found = withGuid(call);
-    var _ = call.acls().requireAny(found);
+    var _ = call.acls().requireFirstReadable(found);
     return call.list(
-        found.stream().filter(call.acls()::shows),
+        found.stream().filter(call.acls()::mayDescribe),
         each -> new IdInContext(each.id().context(), each.id().number()));
   }
 

@@ -34,7 +34,7 @@ enum Level {
   }
 
   /** How many of a subject's newest versions a new one is compared with. */
-  long versions() {
+  long versionsToCompare() {
     return this == NONE ? 0 : name().endsWith("_TRANSITIVE") ? Long.MAX_VALUE : 1;
   }
 

@@ -19,9 +19,9 @@ final class Lookups {
    */
   static Outcome bySchema(RestCall call) {
     String subject = call.subjectInAnyContext();
-    boolean withDeleted = call.flag("deleted");
+    boolean withDeleted = call.isParameterTrue("deleted");
     Predicate<SchemaVersion> isReadable = each -> call.mayRead(each.key());
-    if (call.index().newestOf(subject, withDeleted).noneMatch(isReadable)) {
+    if (call.index().versionsNewestFirst(subject, withDeleted).noneMatch(isReadable)) {
       call.acls().require(AclOperation.DESCRIBE, subject);
     }
     Submission submission = Submission.of(call, subject, call.body());
@@ -74,12 +74,12 @@ final class Lookups {
                 && IntStream.range(0, keys.size())
                     .allMatch(
                         i -> contract.property(keys.get(i)).equals(Optional.of(values.get(i))));
-    boolean withDeleted = call.flag("deleted");
+    boolean withDeleted = call.isParameterTrue("deleted");
     var _ = call.latest(subject, withDeleted);
     return response(
         call,
         call.index()
-            .newestOf(subject, withDeleted)
+            .versionsNewestFirst(subject, withDeleted)
             .filter(each -> matches.test(each.content().contract()))
             .findFirst());
   }

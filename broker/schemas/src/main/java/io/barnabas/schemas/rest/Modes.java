@@ -24,14 +24,14 @@ final class Modes {
    * {@link RestException}. An unknown mode that another registry has stored counts as read-only.
    */
   static Mode requireChangeable(RestCall call, String subject) {
-    call.requireKnownToAllNodes(subject);
+    call.requireContextSupportFor(subject);
     String name = call.registry().modeInEffect(subject);
     return Mode.named(name)
         .filter(mode -> mode == Mode.READWRITE || mode == Mode.IMPORT)
         .orElseThrow(() ->
             ErrorCode.NOT_PERMITTED.because(
                 "The %s is in the mode %s. Set READWRITE with PUT /mode.",
-                Configs.described(subject), name));
+                Configs.describeScope(subject), name));
   }
 
   /**
@@ -60,7 +60,7 @@ final class Modes {
       call.acls().require(AclOperation.DESCRIBE, subject);
     }
     if (!Configs.alwaysHasSettings(scope)
-        && !call.flag("defaultToGlobal")
+        && !call.isParameterTrue("defaultToGlobal")
         && call.registry().modes().get(subject).isEmpty()) {
       throw ErrorCode.NO_SUBJECT_MODE.because(
           "Subject '%s' has no mode of its own. Ask with defaultToGlobal=true.", subject);
@@ -70,7 +70,7 @@ final class Modes {
   }
 
   static Outcome put(RestCall call) {
-    Subject scope = changed(call);
+    Subject scope = requireChangeableScope(call);
     String subject = scope.qualified();
     String given =
         RestCall.read(
@@ -81,23 +81,24 @@ final class Modes {
                 ErrorCode.INVALID_MODE.because(
                     "The mode '%s' is none of %s.", given, List.of(Mode.values())));
     if (mode == Mode.IMPORT
-        && !call.flag("force")
+        && !call.isParameterTrue("force")
         && !call.registry().modeInEffect(subject).equals(Mode.IMPORT.name())
-        && call.index().within(scope, false).findAny().isPresent()) {
+        && call.index().versionsInScope(scope, false).findAny().isPresent()) {
       throw ErrorCode.NOT_PERMITTED.because(
-          "The %s has schemas already. Add force=true to import more.", Configs.described(subject));
+          "The %s has schemas already. Add force=true to import more.",
+          Configs.describeScope(subject));
     }
     boolean takesOver =
-        Configs.alwaysHasSettings(scope) && mode == Mode.READWRITE && call.flag("force");
+        Configs.alwaysHasSettings(scope) && mode == Mode.READWRITE && call.isParameterTrue("force");
     Map<String, Object> fields = new LinkedHashMap<>(Map.of("mode", mode));
     if (takesOver && call.registry().unsupported().count() > 0) {
       fields.put("unsupported", Unsupported.report(call));
     }
     return Outcome.of(fields)
-        .after(
+        .withRecords(
             List.of(SchemaRecord.mode(subject, Optional.of(mode.name()))),
             Change.Deed.CONFIGURE,
-            Configs.described(subject),
+            Configs.describeScope(subject),
             ": mode " + mode)
         .takingOver(takesOver);
   }
@@ -107,9 +108,9 @@ final class Modes {
    * recursive=true}, the modes of the context's subjects are removed too.
    */
   static Outcome delete(RestCall call) {
-    Subject scope = changed(call);
+    Subject scope = requireChangeableScope(call);
     String subject = scope.qualified();
-    boolean isRecursive = call.flag("recursive") && scope.isWholeContext();
+    boolean isRecursive = call.isParameterTrue("recursive") && scope.isWholeContext();
     Optional<String> own = call.registry().modes().get(subject);
     if (own.isEmpty() && !isRecursive && !Configs.alwaysHasSettings(scope)) {
       throw ErrorCode.NO_SUCH_SUBJECT.because("Subject '%s' has no mode of its own.", subject);
@@ -125,17 +126,17 @@ final class Modes {
     Outcome before = response(own.orElseGet(() -> call.registry().modeInEffect(subject)));
     return records.isEmpty()
         ? before
-        : before.after(
+        : before.withRecords(
             records,
             Change.Deed.CONFIGURE,
-            Configs.described(subject),
+            Configs.describeScope(subject),
             isRecursive ? ": default mode, also for its subjects" : ": default mode");
   }
 
-  private static Subject changed(RestCall call) {
+  private static Subject requireChangeableScope(RestCall call) {
     call.acls().requireClusterConfigs();
     Subject scope = call.scope();
-    call.requireKnownToAllNodes(scope.qualified());
+    call.requireContextSupportFor(scope.qualified());
     return scope;
   }
 

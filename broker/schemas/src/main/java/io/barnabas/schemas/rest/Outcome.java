@@ -11,9 +11,10 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The result of a REST endpoint: the response, and the records to append to {@code _schemas}. The
  * response may be sent only after those records are replicated.
+ *
  * @param change the entry for the audit log; present if there are records
  * @param takesOver whether the records may be written although another registry wrote the topic
- * last
+ *     last
  * @param isFixed whether any newer state of the registry would return the same schema
  */
 public record Outcome(
@@ -31,8 +32,8 @@ public record Outcome(
     return new Outcome(new SchemaResponse(200, body), List.of(), Optional.empty(), false, false);
   }
 
-  Outcome after(List<SchemaRecord> written, Change.Deed deed, String what, String detail) {
-    written.forEach(each -> RestCall.read(each::readable));
+  Outcome withRecords(List<SchemaRecord> written, Change.Deed deed, String what, String detail) {
+    written.forEach(each -> RestCall.read(each::requireReadable));
     return new Outcome(
         response,
         List.copyOf(written),
@@ -45,7 +46,7 @@ public record Outcome(
     return new Outcome(response, records, change, takes, isFixed);
   }
 
-  Outcome fixed(boolean holds) {
+  Outcome withFixedResult(boolean holds) {
     return new Outcome(response, records, change, takesOver, holds);
   }
 }

@@ -59,7 +59,7 @@ final class Registration {
   private JsonObject withLatestSchema() {
     SchemaContent latest =
         call.index()
-            .newestOf(subject, false)
+            .versionsNewestFirst(subject, false)
             .findFirst()
             .orElseThrow(() ->
                 ErrorCode.INVALID_SCHEMA.because(
@@ -81,7 +81,7 @@ final class Registration {
     Optional<Integer> id = RestCall.read(() -> body.integer("id")).filter(each -> each > 0);
     Optional<Integer> version =
         RestCall.read(() -> body.integer("version")).filter(each -> each > 0);
-    Optional<SchemaVersion> existing = existing(id, version);
+    Optional<SchemaVersion> existing = findExistingVersion(id, version);
     if (existing.isPresent()) {
       return response(existing.get());
     }
@@ -97,7 +97,9 @@ final class Registration {
     }
     given.references().forEach(each -> requireMayReferTo(each.target(context)));
     SchemaVersion added =
-        imports ? imported(id.orElseThrow(), version.orElseGet(this::nextVersion)) : added(version);
+        imports
+            ? buildImportedVersion(id.orElseThrow(), version.orElseGet(this::nextVersion))
+            : buildNextVersion(version);
     List<SchemaRecord> records = new ArrayList<>();
     if (!context.equals(Subject.DEFAULT_CONTEXT)
         && call.registry().contexts().get(context).isEmpty()) {
@@ -106,7 +108,8 @@ final class Registration {
     }
     records.add(SchemaRecord.of(added));
     return response(added)
-        .after(records, Change.Deed.CREATE, described(added), " with the ID " + added.id());
+        .withRecords(
+            records, Change.Deed.CREATE, describeVersion(added), " with the ID " + added.id());
   }
 
   /**
@@ -115,8 +118,9 @@ final class Registration {
    * target's owner from deleting it.
    */
   private void requireMayReferTo(VersionKey target) {
-    call.requireKnownToAllNodes(target.subject());
-    if (!call.acls().uses(target.subject()) && !call.index().isPartOf(target, call.acls()::uses)) {
+    call.requireContextSupportFor(target.subject());
+    if (!call.acls().mayReadOrWrite(target.subject())
+        && !call.index().isReferencedFrom(target, call.acls()::mayReadOrWrite)) {
       call.acls().require(AclOperation.READ, target.subject());
     }
   }
@@ -132,7 +136,8 @@ final class Registration {
     }
   }
 
-  private Optional<SchemaVersion> existing(Optional<Integer> id, Optional<Integer> version) {
+  private Optional<SchemaVersion> findExistingVersion(
+      Optional<Integer> id, Optional<Integer> version) {
     Predicate<SchemaVersion> wanted =
         each ->
             each.id() == id.orElse(each.id()) && each.version() == version.orElse(each.version());
@@ -146,7 +151,7 @@ final class Registration {
         : submission.findConfigured(wanted, false);
   }
 
-  private SchemaVersion added(Optional<Integer> askedVersion) {
+  private SchemaVersion buildNextVersion(Optional<Integer> askedVersion) {
     int version = nextVersion();
     if (askedVersion.orElse(version) != version) {
       throw ErrorCode.INVALID_SCHEMA.because(
@@ -193,7 +198,7 @@ final class Registration {
    * check and the config's default metadata and rules, because an import must preserve its source's
    * history.
    */
-  private SchemaVersion imported(int number, int version) {
+  private SchemaVersion buildImportedVersion(int number, int version) {
     // All subjects of a context share the IDs.
     call.acls().requireClusterConfigs();
     if (number > MAX_IMPORTED_ID) {
@@ -201,7 +206,7 @@ final class Registration {
           "Import IDs up to %s, so that some are left for new schemas.", MAX_IMPORTED_ID);
     }
     SchemaId id = new SchemaId(number, context);
-    Schema parsed = call.parser().stored(context, given);
+    Schema parsed = call.parser().parseStored(context, given);
     Optional<SchemaContent> known = call.index().byId(id).map(Identified::content);
     if (known.isPresent()
         && !call.parser()
@@ -224,7 +229,7 @@ final class Registration {
     SchemaContent content =
         (submission.normalizes()
                 ? SchemaForm.NORMALIZED.of(given, parsed)
-                : given.with(SchemaParser.valid(parsed::canonical), given.references()))
+                : given.with(SchemaParser.rejectIfInvalid(parsed::canonical), given.references()))
             .with(contract);
     // Defaults and overrides can make the contract larger than a record may be.
     var _ = RestCall.read(content::contract);
@@ -268,7 +273,11 @@ final class Registration {
   }
 
   private int highestVersion() {
-    return call.index().newestOf(subject, true).findFirst().map(SchemaVersion::version).orElse(0);
+    return call.index()
+        .versionsNewestFirst(subject, true)
+        .findFirst()
+        .map(SchemaVersion::version)
+        .orElse(0);
   }
 
   /**
@@ -309,7 +318,7 @@ final class Registration {
     return Outcome.of(fields);
   }
 
-  static String described(SchemaVersion version) {
+  static String describeVersion(SchemaVersion version) {
     return "version %s of the subject %s".formatted(version.version(), version.subject());
   }
 }

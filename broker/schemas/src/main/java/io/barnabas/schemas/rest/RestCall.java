@@ -65,14 +65,14 @@ public record RestCall(
    */
   String subjectInAnyContext() {
     String subject = subject();
-    if (!Subject.of(subject).isInDefaultContext() || index().has(subject)) {
+    if (!Subject.of(subject).isInDefaultContext() || index().hasSubject(subject)) {
       return subject;
     }
     List<String> found =
         index()
             .contexts()
             .map(context -> new Subject(context, subject).qualified())
-            .filter(index()::has)
+            .filter(index()::hasSubject)
             .limit(2)
             .toList();
     return found.size() == 1 ? found.getFirst() : subject;
@@ -112,7 +112,7 @@ public record RestCall(
    * Refuses a change to a subject outside the default context until the feature level guarantees
    * that all nodes support contexts.
    */
-  void requireKnownToAllNodes(String subject) {
+  void requireContextSupportFor(String subject) {
     if (!Subject.of(subject).isInDefaultContext()) {
       requireContexts("A change in a context");
     }
@@ -132,8 +132,9 @@ public record RestCall(
    * overrides this.
    */
   boolean mayRead(VersionKey version) {
-    return acls.shows(version.subject())
-        || (!acls.denies(version.subject()) && index().isPartOf(version, acls::shows));
+    return acls.mayDescribe(version.subject())
+        || (!acls.denies(version.subject())
+            && index().isReferencedFrom(version, acls::mayDescribe));
   }
 
   /** Refuses a result that inlines a schema's references if a deny ACL hides one of them. */
@@ -167,7 +168,7 @@ public record RestCall(
     if (given.equalsIgnoreCase("latest") || given.equals("-1")) {
       return LATEST;
     }
-    return Target.natural(given)
+    return Target.parseNonNegativeInt(given)
         .filter(number -> number > 0)
         .orElseThrow(() ->
             ErrorCode.INVALID_VERSION.because(
@@ -189,7 +190,7 @@ public record RestCall(
   /** Returns the subject's newest version, or throws a {@link RestException} if it has none. */
   SchemaVersion latest(String subject, boolean withDeleted) {
     return index()
-        .newestOf(subject, withDeleted)
+        .versionsNewestFirst(subject, withDeleted)
         .findFirst()
         .orElseThrow(() -> ErrorCode.NO_SUCH_SUBJECT.because("Subject '%s' not found.", subject));
   }
@@ -198,14 +199,14 @@ public record RestCall(
     return ErrorCode.NO_SUCH_VERSION.because("Version %s not found.", number);
   }
 
-  boolean flag(String name) {
+  boolean isParameterTrue(String name) {
     return target.parameter(name).filter("true"::equalsIgnoreCase).isPresent();
   }
 
   /** The part of a list that offset and limit ask for. A negative limit means all. */
   <T> Stream<T> page(Stream<T> all) {
-    int limit = number("limit", -1);
-    Stream<T> rest = all.skip(Math.max(0, number("offset", 0)));
+    int limit = intParameter("limit", -1);
+    Stream<T> rest = all.skip(Math.max(0, intParameter("offset", 0)));
     return limit < 0 ? rest : rest.limit(limit);
   }
 
@@ -226,7 +227,7 @@ public record RestCall(
     return Outcome.ofText(text.toString());
   }
 
-  int number(String name, int byDefault) {
+  int intParameter(String name, int byDefault) {
     try {
       return target.parameter(name).map(Integer::parseInt).orElse(byDefault);
     } catch (NumberFormatException _) {
@@ -291,13 +292,13 @@ public record RestCall(
   String text(String context, SchemaContent content) {
     String format = target.parameter("format").orElse("");
     if (content.type() == SchemaType.PROTOBUF && format.equals("serialized")) {
-      return SchemaParser.valid(parser.stored(context, content)::serialized);
+      return SchemaParser.rejectIfInvalid(parser.parseStored(context, content)::serialized);
     }
     if (content.type() == SchemaType.AVRO
         && format.equals("resolved")
         && !content.references().isEmpty()) {
       requireNoneDenied(context, content);
-      return SchemaParser.valid(parser.stored(context, content)::resolved);
+      return SchemaParser.rejectIfInvalid(parser.parseStored(context, content)::resolved);
     }
     return content.text();
   }

@@ -23,10 +23,10 @@ enum SchemaForm {
     List<Reference> sorted =
         content.references().stream().sorted(Comparator.comparing(Reference::name)).toList();
     return switch (this) {
-      case NORMALIZED -> content.with(SchemaParser.valid(parsed::normalized), sorted);
+      case NORMALIZED -> content.with(SchemaParser.rejectIfInvalid(parsed::normalized), sorted);
       case GENERATED ->
           content.with(
-              SchemaParser.valid(parsed::lookUpForm),
+              SchemaParser.rejectIfInvalid(parsed::lookUpForm),
               content.type() == SchemaType.AVRO ? List.of() : sorted);
     };
   }

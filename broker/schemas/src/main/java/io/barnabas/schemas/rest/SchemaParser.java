@@ -58,6 +58,7 @@ public final class SchemaParser {
 
   /**
    * Creates a parser for one request.
+   *
    * @param mayParse if false, any attempt to parse throws a {@link ParsingNeededException}
    */
   public SchemaParser(
@@ -72,20 +73,21 @@ public final class SchemaParser {
    * Parses a newly submitted schema with full validation, but tolerates the flaws that the
    * subject's latest version already has.
    */
-  Schema strictly(String context, SchemaContent content, Optional<SchemaVersion> latest) {
-    List<Referenced> references = prepare(context, content);
+  Schema parseStrictly(String context, SchemaContent content, Optional<SchemaVersion> latest) {
+    List<Referenced> references = resolveReferencesAndReserve(context, content);
     Supplier<Optional<Schema>> earlier =
-        () -> latest.flatMap(each -> unlessInvalid(() -> stored(context, each.content())));
-    return valid(() -> Schemas.parse(content.type(), content.text(), references, earlier));
+        () -> latest.flatMap(each -> unlessInvalid(() -> parseStored(context, each.content())));
+    return rejectIfInvalid(
+        () -> Schemas.parse(content.type(), content.text(), references, earlier));
   }
 
   /**
    * Parses a stored or imported schema leniently, accepting what another registry may have
    * accepted.
    */
-  Schema stored(String context, SchemaContent content) {
-    List<Referenced> references = prepare(context, content);
-    return valid(() -> Schemas.parseStored(content.type(), content.text(), references));
+  Schema parseStored(String context, SchemaContent content) {
+    List<Referenced> references = resolveReferencesAndReserve(context, content);
+    return rejectIfInvalid(() -> Schemas.parseStored(content.type(), content.text(), references));
   }
 
   /**
@@ -112,7 +114,7 @@ public final class SchemaParser {
   /** Why a stored schema cannot be compared or decoded; empty if it can. */
   Optional<String> flawOf(String context, SchemaContent content) {
     try {
-      var _ = briefly(() -> stored(context, content));
+      var _ = runAndReleaseHeap(() -> parseStored(context, content));
       return Optional.empty();
     } catch (RestException e) {
       if (e.code() != ErrorCode.INVALID_SCHEMA && e.code() != ErrorCode.SCHEMA_TOO_LARGE) {
@@ -140,22 +142,25 @@ public final class SchemaParser {
   }
 
   private UUID hash(SchemaForm form, String context, SchemaContent content) {
-    return briefly(() -> form.of(content.withoutContract(), stored(context, content))).hash();
+    return runAndReleaseHeap(
+            () -> form.of(content.withoutContract(), parseStored(context, content)))
+        .hash();
   }
 
   SchemaContent normalForm(String context, SchemaContent content) {
-    return briefly(() -> SchemaForm.NORMALIZED.of(content, stored(context, content)));
+    return runAndReleaseHeap(
+        () -> SchemaForm.NORMALIZED.of(content, parseStored(context, content)));
   }
 
   /** Runs a comparison, and then gives back the heap of the schemas that it has parsed. */
-  <T> T comparing(Supplier<T> comparison) {
-    return briefly(() -> {
-      take(SchemaLimits.COMPARISON_BYTES);
+  <T> T runComparison(Supplier<T> comparison) {
+    return runAndReleaseHeap(() -> {
+      reserveHeap(SchemaLimits.COMPARISON_BYTES);
       return comparison.get();
     });
   }
 
-  private <T> T briefly(Supplier<T> work) {
+  private <T> T runAndReleaseHeap(Supplier<T> work) {
     long before = heap.heldBytes();
     try {
       return work.get();
@@ -164,7 +169,7 @@ public final class SchemaParser {
     }
   }
 
-  private void take(long bytes) {
+  private void reserveHeap(long bytes) {
     long neededBytes = heap.heldBytes() + bytes;
     if (neededBytes <= SMALL_BYTES) {
       heap.take(bytes);
@@ -200,7 +205,7 @@ public final class SchemaParser {
   }
 
   /** Returns the schema's references, and counts the work and the heap for parsing it. */
-  private List<Referenced> prepare(String context, SchemaContent content) {
+  private List<Referenced> resolveReferencesAndReserve(String context, SchemaContent content) {
     if (!mayParse) {
       throw new ParsingNeededException();
     }
@@ -208,7 +213,8 @@ public final class SchemaParser {
     resolve(context, content, new HashSet<>(), resolved);
     List<Referenced> references = List.copyOf(resolved.values());
     charge(MIN_CHARACTERS + SchemaLimits.characters(content.text(), references));
-    take(valid(() -> Schemas.heapBytes(content.type(), content.text(), references)));
+    reserveHeap(
+        rejectIfInvalid(() -> Schemas.heapBytes(content.type(), content.text(), references)));
     return references;
   }
 
@@ -217,7 +223,7 @@ public final class SchemaParser {
    * INVALID_SCHEMA error. Even a valid schema can exceed a limit when it is converted to another
    * form.
    */
-  static <T> T valid(Supplier<T> form) {
+  static <T> T rejectIfInvalid(Supplier<T> form) {
     try {
       return form.get();
     } catch (InvalidSchemaException e) {
@@ -238,14 +244,15 @@ public final class SchemaParser {
               "A schema may have at most %s references, with those of its references.",
               SchemaLimits.MAX_REFERENCES);
         }
-        SchemaVersion target = index.version(each.target(context)).orElseThrow(() -> missing(each));
+        SchemaVersion target =
+            index.version(each.target(context)).orElseThrow(() -> missingReferenceError(each));
         resolve(target.context(), target.content(), seen, resolved);
         resolved.put(each.name(), new Referenced(each.name(), target.content().text()));
       }
     }
   }
 
-  static RestException missing(Reference reference) {
+  static RestException missingReferenceError(Reference reference) {
     return ErrorCode.INVALID_SCHEMA.because(
         "The reference '%s' names version %s of the subject '%s', which does not exist. Register it"
             + " first.",

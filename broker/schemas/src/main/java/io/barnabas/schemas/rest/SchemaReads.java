@@ -14,24 +14,25 @@ final class SchemaReads {
   private SchemaReads() {}
 
   static Outcome subjects(RestCall call) {
-    boolean onlyDeleted = call.flag("deletedOnly");
+    boolean onlyDeleted = call.isParameterTrue("deletedOnly");
     Stream<String> subjects =
-        listed(call, onlyDeleted || call.flag("deleted"))
+        versionsMatchingPrefix(call, onlyDeleted || call.isParameterTrue("deleted"))
             .map(SchemaVersion::subject)
             .distinct()
-            .filter(each -> !onlyDeleted || call.index().newestOf(each, false).findAny().isEmpty())
-            .filter(call.acls()::shows);
+            .filter(each ->
+                !onlyDeleted || call.index().versionsNewestFirst(each, false).findAny().isEmpty())
+            .filter(call.acls()::mayDescribe);
     return call.list(subjects, each -> each);
   }
 
   static Outcome schemas(RestCall call) {
-    boolean withDeleted = call.flag("deleted");
-    boolean onlyLatest = call.flag("latestOnly");
+    boolean withDeleted = call.isParameterTrue("deleted");
+    boolean onlyLatest = call.isParameterTrue("latestOnly");
     Stream<SchemaVersion> versions =
-        listed(call, withDeleted)
+        versionsMatchingPrefix(call, withDeleted)
             .filter(each ->
                 !onlyLatest || call.latest(each.subject(), withDeleted).key().equals(each.key()))
-            .filter(each -> call.acls().shows(each.subject()));
+            .filter(each -> call.acls().mayDescribe(each.subject()));
     return call.list(versions, call::fields);
   }
 
@@ -39,7 +40,7 @@ final class SchemaReads {
    * Returns the versions of the subjects that match the subjectPrefix parameter. Without that
    * parameter and without a context in the path, all contexts are included.
    */
-  private static Stream<SchemaVersion> listed(RestCall call, boolean withDeleted) {
+  private static Stream<SchemaVersion> versionsMatchingPrefix(RestCall call, boolean withDeleted) {
     String prefix = call.target().parameter("subjectPrefix").orElse(ALL_CONTEXTS);
     if (!prefix.startsWith(ALL_CONTEXTS)) {
       return call.index().withPrefix(Subject.in(call.target().context(), prefix), withDeleted);
@@ -54,12 +55,12 @@ final class SchemaReads {
 
   static Outcome versions(RestCall call) {
     String subject = call.subject(AclOperation.DESCRIBE);
-    boolean onlyDeleted = call.flag("deletedOnly");
-    boolean withDeleted = onlyDeleted || call.flag("deleted");
+    boolean onlyDeleted = call.isParameterTrue("deletedOnly");
+    boolean withDeleted = onlyDeleted || call.isParameterTrue("deleted");
     var _ = call.latest(subject, withDeleted);
     Stream<Integer> numbers =
         call.index()
-            .newestOf(subject, withDeleted)
+            .versionsNewestFirst(subject, withDeleted)
             .filter(each -> !onlyDeleted || each.isDeleted())
             .map(SchemaVersion::version)
             .sorted();
@@ -67,11 +68,11 @@ final class SchemaReads {
   }
 
   static Outcome version(RestCall call) {
-    return Outcome.of(call.fields(named(call)));
+    return Outcome.of(call.fields(requestedVersion(call)));
   }
 
   static Outcome textOfVersion(RestCall call) {
-    SchemaVersion version = named(call);
+    SchemaVersion version = requestedVersion(call);
     return Outcome.ofText(call.text(version.context(), version.content()));
   }
 
@@ -80,18 +81,18 @@ final class SchemaReads {
     Stream<Integer> ids =
         call.index()
             .referringTo(target, false)
-            .filter(each -> call.acls().shows(each.subject()))
+            .filter(each -> call.acls().mayDescribe(each.subject()))
             .map(SchemaVersion::id)
             .distinct()
             .sorted();
     return call.list(ids, each -> each);
   }
 
-  private static SchemaVersion named(RestCall call) {
+  private static SchemaVersion requestedVersion(RestCall call) {
     String subject = call.subjectInAnyContext();
     if (!call.mayRead(new VersionKey(subject, call.versionNumber()))) {
       call.acls().require(AclOperation.DESCRIBE, subject);
     }
-    return call.version(subject, call.flag("deleted"));
+    return call.version(subject, call.isParameterTrue("deleted"));
   }
 }

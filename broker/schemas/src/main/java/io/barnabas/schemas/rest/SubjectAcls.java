@@ -46,7 +46,7 @@ public record SubjectAcls(Access access) {
     }
   }
 
-  boolean shows(String subject) {
+  boolean mayDescribe(String subject) {
     return AccessChecks.showsTopic(access, topicOf(subject));
   }
 
@@ -59,22 +59,22 @@ public record SubjectAcls(Access access) {
   }
 
   /** Whether the client may consume or produce with the subject's schemas. */
-  boolean uses(String subject) {
+  boolean mayReadOrWrite(String subject) {
     return access.allowsInListing(AclOperation.READ, ResourceType.TOPIC, topicOf(subject))
         || access.allowsInListing(AclOperation.WRITE, ResourceType.TOPIC, topicOf(subject));
   }
 
-  boolean shows(Identified schema) {
-    return schema.usedBy().stream().map(VersionKey::subject).anyMatch(this::shows);
+  boolean mayDescribe(Identified schema) {
+    return schema.usedBy().stream().map(VersionKey::subject).anyMatch(this::mayDescribe);
   }
 
   /**
    * Returns the first of the schemas that is used by a subject which the client may describe, or
    * throws a DENIED error.
    */
-  Identified requireAny(List<Identified> schemas) {
+  Identified requireFirstReadable(List<Identified> schemas) {
     for (Identified each : schemas) {
-      if (shows(each)) {
+      if (mayDescribe(each)) {
         return each;
       }
     }

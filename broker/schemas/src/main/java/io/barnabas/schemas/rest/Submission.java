@@ -22,6 +22,7 @@ import org.apache.kafka.common.acl.AclOperation;
  * A schema that a client has submitted for a subject, with the searches for an existing version of
  * it. A version matches if it has the same normalized form, so a different spelling does not create
  * a new version.
+ *
  * @param content the schema, with each reference resolved to a version number
  * @param config the subject's effective config
  */
@@ -58,9 +59,9 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
         sent.version() != RestCall.LATEST
             ? sent.version()
             : call.index()
-                .newestOf(target.subject(), false)
+                .versionsNewestFirst(target.subject(), false)
                 .findFirst()
-                .orElseThrow(() -> SchemaParser.missing(sent))
+                .orElseThrow(() -> SchemaParser.missingReferenceError(sent))
                 .version();
     String stored = context.equals(Subject.DEFAULT_CONTEXT) ? target.subject() : sent.subject();
     return new Reference(sent.name(), stored, version);
@@ -72,11 +73,11 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
 
   /** The subject's versions that are not deleted, the newest first. */
   Stream<SchemaVersion> versions() {
-    return call.index().newestOf(subject, false);
+    return call.index().versionsNewestFirst(subject, false);
   }
 
   boolean normalizes() {
-    return call.flag("normalize") || config.normalizes();
+    return call.isParameterTrue("normalize") || config.normalizes();
   }
 
   /**
@@ -109,8 +110,9 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
   /**
    * Finds the newest version with the submitted schema whose metadata and rules match. Metadata or
    * rules that the submission omits match anything.
+   *
    * @param complete adds the config's defaults and overrides before the comparison, if they are to
-   * count
+   *     count
    */
   private Optional<SchemaVersion> find(
       Predicate<SchemaVersion> wanted, boolean withDeleted, UnaryOperator<DataContract> complete) {
@@ -123,7 +125,7 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
     Map<List<Optional<String>>, Boolean> verdicts = new HashMap<>();
     List<SchemaVersion> candidates =
         call.index()
-            .newestOf(subject, withDeleted)
+            .versionsNewestFirst(subject, withDeleted)
             .filter(wanted)
             .filter(each -> each.content().type() == content.type())
             .filter(each ->
@@ -137,21 +139,23 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
             .toList();
     List<SchemaVersion> named =
         candidates.stream().filter(each -> own.namesVersion(each.version())).toList();
-    return withSchema(named).or(() -> withSchema(candidates));
+    return firstWithSameSchema(named).or(() -> firstWithSameSchema(candidates));
   }
 
   /**
    * Returns the first candidate with the submitted schema. It compares the exact text first, then
    * the normalized form, then the form of generated code.
    */
-  private Optional<SchemaVersion> withSchema(List<SchemaVersion> candidates) {
+  private Optional<SchemaVersion> firstWithSameSchema(List<SchemaVersion> candidates) {
     SchemaContent schema = content.withoutContract();
     return candidates.stream()
         .filter(each -> each.content().withoutContract().equals(schema))
         .findFirst()
-        .or(() -> withForm(SchemaForm.NORMALIZED, candidates))
+        .or(() -> firstWithSameForm(SchemaForm.NORMALIZED, candidates))
         .or(() ->
-            withForm(SchemaForm.GENERATED, candidates.stream().filter(this::mayBeSource).toList()));
+            firstWithSameForm(
+                SchemaForm.GENERATED,
+                candidates.stream().filter(this::mayBeSourceOfGeneratedCode).toList()));
   }
 
   /**
@@ -159,13 +163,14 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
    * Avro's classes inline their references. Protobuf's descriptors move map entries, which is
    * ignored only if the client asks for normalization.
    */
-  private boolean mayBeSource(SchemaVersion version) {
+  private boolean mayBeSourceOfGeneratedCode(SchemaVersion version) {
     return content.type() == SchemaType.AVRO
         ? content.references().isEmpty() && !version.content().references().isEmpty()
         : content.type() == SchemaType.PROTOBUF && normalizes();
   }
 
-  private Optional<SchemaVersion> withForm(SchemaForm form, List<SchemaVersion> candidates) {
+  private Optional<SchemaVersion> firstWithSameForm(
+      SchemaForm form, List<SchemaVersion> candidates) {
     return candidates.isEmpty()
         ? Optional.empty()
         : call.parser().firstWithSameForm(form, context(), content, candidates);

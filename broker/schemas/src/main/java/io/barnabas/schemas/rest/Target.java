@@ -8,6 +8,7 @@ import java.util.function.Function;
 
 /**
  * A parsed REST request and the endpoint to which it was routed.
+ *
  * @param namedContext the context of a path that begins with /contexts, otherwise empty
  * @param path the decoded path segments after the context
  * @param variables the path variables, by their names in the route's pattern
@@ -32,7 +33,8 @@ public record Target(
    * meaning can change over time.
    */
   public boolean namesLatest() {
-    return variables.containsKey("version") && natural(variables.get("version")).isEmpty();
+    return variables.containsKey("version")
+        && parseNonNegativeInt(variables.get("version")).isEmpty();
   }
 
   Optional<String> parameter(String name) {
@@ -65,7 +67,7 @@ public record Target(
    * Parses a non-negative 32-bit integer that consists only of digits. Returns empty for any other
    * text.
    */
-  static Optional<Integer> natural(String text) {
+  static Optional<Integer> parseNonNegativeInt(String text) {
     boolean hasDigits =
         !text.isEmpty()
             && text.length() <= 10

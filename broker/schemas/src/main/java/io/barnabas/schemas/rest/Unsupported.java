@@ -41,6 +41,7 @@ final class Unsupported {
 
   /**
    * A page of the unsupported records that the client may see, oldest first.
+   *
    * @param count the number of all unsupported records
    */
   record Report(long count, List<Shown> records) {}
@@ -62,7 +63,7 @@ final class Unsupported {
    */
   static Outcome scan(RestCall call) {
     List<Unparsable> found = new ArrayList<>();
-    int last = call.number("from", Integer.MIN_VALUE);
+    int last = call.intParameter("from", Integer.MIN_VALUE);
     for (Identified schema : call.index().ids().tailMap(new SchemaId(last, "")).values()) {
       boolean isFull =
           call.parser().parsedCharacters() > MAX_SCANNED_CHARACTERS || found.size() >= MAX_FLAWS;
@@ -77,7 +78,7 @@ final class Unsupported {
 
   private static Optional<Unparsable> flawOf(RestCall call, Identified schema) {
     return schema.usedBy().stream()
-        .filter(each -> call.acls().shows(each.subject()))
+        .filter(each -> call.acls().mayDescribe(each.subject()))
         .findFirst()
         .flatMap(key ->
             call.parser()
@@ -95,7 +96,7 @@ final class Unsupported {
         call.registry()
             .unsupported()
             .inOrder()
-            .filter(each -> call.acls().shows(guardingSubject(each)));
+            .filter(each -> call.acls().mayDescribe(guardingSubject(each)));
     return new Report(
         call.registry().unsupported().count(),
         call.page(shown).limit(MAX_SHOWN).map(Shown::of).toList());
@@ -126,8 +127,8 @@ final class Unsupported {
                 ErrorCode.NO_SUCH_SCHEMA.because(
                     "No unsupported record has the offset %s.", offset));
     return Outcome.of(Shown.of(record))
-        .after(
-            record.isSkipped() ? deletion(call, record) : acceptance(call, record),
+        .withRecords(
+            record.isSkipped() ? deletion(call, record) : acceptanceRecords(call, record),
             record.isSkipped() ? Change.Deed.DELETE : Change.Deed.CONFIGURE,
             "unsupported record at offset %s of %s".formatted(offset, SchemasProtection.TOPIC),
             "");
@@ -144,7 +145,7 @@ final class Unsupported {
         .toList();
   }
 
-  private static List<SchemaRecord> acceptance(RestCall call, UnsupportedRecord record) {
+  private static List<SchemaRecord> acceptanceRecords(RestCall call, UnsupportedRecord record) {
     SchemaVersion version =
         call.registry()
             .versionOf(record)

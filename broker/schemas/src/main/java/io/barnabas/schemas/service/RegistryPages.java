@@ -70,7 +70,7 @@ public final class RegistryPages implements HttpServer.Pages {
    * How long an HTTP request is retried inside the node. It outlasts a failover, because older
    * clients do not retry.
    */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Counters counters;
   private final HttpAccess http;
@@ -102,7 +102,7 @@ public final class RegistryPages implements HttpServer.Pages {
       try (HeapLease held = HeapLease.of(heap)) {
         SchemaResponse response = serve(request, body(request, held), reply, client);
         if (request.head().isGetOrHead()) {
-          growTo(2L * response.body().length(), 0, held);
+          reserveHeapUpTo(2L * response.body().length(), 0, held);
         } else {
           // The change may already have been made, so the response must not be refused for lack of
           // heap.
@@ -115,7 +115,7 @@ public final class RegistryPages implements HttpServer.Pages {
     }
   }
 
-  private void growTo(long bytes, long spareBytes, HeapLease held) {
+  private void reserveHeapUpTo(long bytes, long spareBytes, HeapLease held) {
     long more = bytes - held.heldBytes();
     if (more <= 0 || bytes <= (long) COPIES * SHORT_BYTES) {
       return;
@@ -170,7 +170,7 @@ public final class RegistryPages implements HttpServer.Pages {
         service.serve(
             new RestRequest(sent, head.headerContains(TAKES_NEW_FIELDS, "true")),
             client,
-            PATIENCE_NANOS));
+            RETRY_TIMEOUT_NANOS));
   }
 
   /**
@@ -188,7 +188,7 @@ public final class RegistryPages implements HttpServer.Pages {
 
           @Override
           public void write(byte[] bytes, int offset, int length) {
-            growTo((long) COPIES * (body.size() + length), SPARE_BYTES, held);
+            reserveHeapUpTo((long) COPIES * (body.size() + length), SPARE_BYTES, held);
             body.write(bytes, offset, length);
           }
         };

@@ -90,12 +90,13 @@ public final class RestService {
 
   /**
    * Serves a request and returns its response. Errors become error responses, not exceptions.
-   * @param patienceNanos how long temporary failures, such as a failover, are retried
+   *
+   * @param timeoutNanos how long temporary failures, such as a failover, are retried
    */
-  public SchemaResponse serve(RestRequest request, Client sender, long patienceNanos) {
+  public SchemaResponse serve(RestRequest request, Client sender, long timeoutNanos) {
     Client client = AuditRecord.atSchemaRegistry(sender);
     try {
-      return withRetries(Routes.find(request), client, nanoTime() + patienceNanos).response();
+      return withRetries(Routes.find(request), client, nanoTime() + timeoutNanos).response();
     } catch (RestException e) {
       return e.response();
     } catch (RuntimeException | Error e) {
@@ -112,7 +113,7 @@ public final class RestService {
   private Outcome withRetries(Target target, Client client, long deadlineNanos) {
     // A repeated deletion would find nothing, or delete the version before the latest.
     boolean isIdempotent = !target.request().http().method().equals("DELETE");
-    Optional<RestException> inDoubt = Optional.empty();
+    Optional<RestException> unknownOutcome = Optional.empty();
     for (long pauseNanos = MIN_PAUSE_NANOS;
         ;
         pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)) {
@@ -120,7 +121,7 @@ public final class RestService {
         return attempt(target, client, deadlineNanos);
       } catch (RestException e) {
         if (e.code() == ErrorCode.OUTCOME_UNKNOWN && isIdempotent) {
-          inDoubt = Optional.of(e);
+          unknownOutcome = Optional.of(e);
         } else if (e.code() == ErrorCode.OUTCOME_UNKNOWN && target.namesLatest()) {
           // Do not respond with status 503: clients would retry, and delete another version.
           throw ErrorCode.INVALID_REQUEST.because(
@@ -129,7 +130,7 @@ public final class RestService {
           throw e;
         }
         if (nanoTime() + pauseNanos - deadlineNanos > 0 || follower.isStopped()) {
-          throw inDoubt.orElse(e);
+          throw unknownOutcome.orElse(e);
         }
       }
       node.world().threads().sleep(pauseNanos);
@@ -138,7 +139,7 @@ public final class RestService {
 
   private Outcome attempt(Target target, Client client, long deadlineNanos) {
     Access access = node.admission().access(client, API);
-    Optional<Outcome> fixed = ofFixedText(target, access);
+    Optional<Outcome> fixed = tryLocalLookupById(target, access);
     if (fixed.isPresent()) {
       return fixed.get();
     }
@@ -156,7 +157,7 @@ public final class RestService {
       written.change().ifPresent(change -> audit(client, change, Errors.NONE));
       // Catch up, so that this node's next response includes the change even if the leader fails
       // now.
-      var _ = follower.caughtUp();
+      var _ = follower.catchUpOrLastSnapshot();
       return written;
     } catch (RestException e) {
       if (e.code() == ErrorCode.OUTCOME_UNKNOWN) {
@@ -171,7 +172,7 @@ public final class RestService {
    * otherwise returns empty. Consumers' lookups thus wait neither for the leader nor behind other
    * requests.
    */
-  private Optional<Outcome> ofFixedText(Target target, Access access) {
+  private Optional<Outcome> tryLocalLookupById(Target target, Access access) {
     try {
       return follower
           .loaded()
@@ -188,14 +189,14 @@ public final class RestService {
    * avoid, above all 404, it is evaluated again on a snapshot that is confirmed to be current.
    */
   private Decision decide(Target target, Access access) {
-    Snapshot recent = follower.recent();
+    Snapshot recent = follower.recentSnapshot();
     try {
       return decide(target, recent, access);
     } catch (RestException e) {
       if (!e.code().dependsOnState()) {
         throw e;
       }
-      Snapshot confirmed = follower.confirmed();
+      Snapshot confirmed = follower.confirmedSnapshot();
       if (confirmed.topicId().equals(recent.topicId())
           && confirmed.leaderEpoch() == recent.leaderEpoch()
           && confirmed.offset() == recent.offset()) {

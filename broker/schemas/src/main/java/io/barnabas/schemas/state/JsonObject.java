@@ -176,7 +176,7 @@ public record JsonObject(PSortedMap<String, Object> fields) {
     return new JsonObject(fields.plusAll(other.fields));
   }
 
-  JsonObject changing(String name, UnaryOperator<Object> change) {
+  JsonObject withTransformedField(String name, UnaryOperator<Object> change) {
     Object value = fields.get(name);
     return value == null ? this : with(name, change.apply(value));
   }

@@ -20,9 +20,9 @@ public record Metadata(JsonObject json) {
 
   public Metadata {
     json =
-        json.changing(TAGS, CanonicalJson.eachValue(CanonicalJson::set))
-            .changing(PROPERTIES, CanonicalJson.eachValue(CanonicalJson::text))
-            .changing(SENSITIVE, CanonicalJson::set)
+        json.withTransformedField(TAGS, CanonicalJson.eachValue(CanonicalJson::set))
+            .withTransformedField(PROPERTIES, CanonicalJson.eachValue(CanonicalJson::text))
+            .withTransformedField(SENSITIVE, CanonicalJson::set)
             .withoutEmptyFields();
   }
 

@@ -9,14 +9,15 @@ import java.util.stream.Stream;
 /**
  * The immutable state of the schema registry after replaying a prefix of {@code _schemas}. Subject
  * names are {@link Subject#qualified}.
+ *
  * @param modes the mode's name for each subject or context that has one
  * @param contexts the contexts that have a record, each mapped to an empty string. A context may
- * have no subjects.
+ *     have no subjects.
  * @param otherKeys maps a record key as this registry writes it to another registry's spelling of
- * it. A tombstone must have the same bytes, or compaction would bring the old record back.
+ *     it. A tombstone must have the same bytes, or compaction would bring the old record back.
  * @param highestId the highest schema ID ever seen, in any context
  * @param signedBy the ID of the cluster that wrote the last record; empty if another registry wrote
- * it
+ *     it
  */
 public record Registry(
     SchemaIndex index,
@@ -67,10 +68,10 @@ public record Registry(
    * Returns the state after skipping a record whose value cannot be read. The record is listed as
    * unsupported with the given reason.
    */
-  public Registry skipping(
+  public Registry skipRecord(
       String key, long offset, String reason, Consumer<UnsupportedRecord> onUnsupported) {
     return new Replay(this, new SchemaRecord(key, Optional.of("")), offset, onUnsupported)
-        .skipping(reason);
+        .skipRecord(reason);
   }
 
   /**
@@ -78,22 +79,23 @@ public record Registry(
    * assigned twice.
    */
   public Registry forReload() {
-    return EMPTY.signed(highestId, Optional.empty());
+    return EMPTY.withHighestIdAndSigner(highestId, Optional.empty());
   }
 
   /**
    * Returns this state with the highest ID raised by {@code ids}, so that these IDs are never
    * assigned.
    */
-  public Registry withGap(int ids) {
-    return signed((int) Math.min((long) highestId + ids, Integer.MAX_VALUE), signedBy);
+  public Registry withSkippedIds(int ids) {
+    return withHighestIdAndSigner(
+        (int) Math.min((long) highestId + ids, Integer.MAX_VALUE), signedBy);
   }
 
   /**
    * Returns the records with an extra tombstone before each tombstone whose key another registry
    * has spelled differently.
    */
-  public List<SchemaRecord> withOtherKeys(List<SchemaRecord> records) {
+  public List<SchemaRecord> withTombstonesForOtherSpellings(List<SchemaRecord> records) {
     List<SchemaRecord> all = new ArrayList<>();
     for (SchemaRecord each : records) {
       if (each.value().isEmpty()) {
@@ -192,7 +194,7 @@ public record Registry(
             .orElse(subject);
   }
 
-  Registry signed(int seenId, Optional<String> cluster) {
+  Registry withHighestIdAndSigner(int seenId, Optional<String> cluster) {
     int highest = Math.max(highestId, seenId);
     return new Registry(index, configs, modes, contexts, otherKeys, unsupported, highest, cluster);
   }

@@ -25,7 +25,7 @@ final class Replay {
 
   Replay(
       Registry state, SchemaRecord record, long offset, Consumer<UnsupportedRecord> onUnsupported) {
-    before = state.signed(0, Optional.empty());
+    before = state.withHighestIdAndSigner(0, Optional.empty());
     this.record = record;
     this.offset = offset;
     this.onUnsupported = onUnsupported;
@@ -38,14 +38,15 @@ final class Replay {
       Registry state = before.with(before.unsupported().without(key.text()));
       return switch (key) {
         case RecordKey.OfVersion(VersionKey version) ->
-            spelling(key, withVersion(state, version, value));
+            rememberKeySpelling(key, withVersion(state, version, value));
         case RecordKey.OfSubject ofSubject -> withRecordOfSubject(state, ofSubject, value);
         case RecordKey.OfContext(String context) ->
-            spelling(key, state.withContexts(state.contexts().with(context, value.map(_ -> ""))));
-        case RecordKey.Noop() -> value.map(each -> signed(state, each)).orElse(state);
+            rememberKeySpelling(
+                key, state.withContexts(state.contexts().with(context, value.map(_ -> ""))));
+        case RecordKey.Noop() -> value.map(each -> applySignature(state, each)).orElse(state);
       };
     } catch (IllegalArgumentException e) {
-      return skipping(String.valueOf(e.getMessage()));
+      return skipRecord(String.valueOf(e.getMessage()));
     }
   }
 
@@ -53,7 +54,7 @@ final class Replay {
    * Returns the state with the record listed as skipped for this reason. If the record has a schema
    * ID, that ID is never assigned again.
    */
-  Registry skipping(String reason) {
+  Registry skipRecord(String reason) {
     Optional<RecordKey> key = unlessMalformed(() -> Optional.of(RecordKey.parse(record.key())));
     String ownKey = key.map(RecordKey::text).orElse(record.key());
     if (record.value().isEmpty()) {
@@ -64,8 +65,8 @@ final class Replay {
     Optional<String> subject = key.flatMap(Replay::subjectOf);
     Optional<SchemaId> id =
         subject.flatMap(name -> number.map(each -> new SchemaId(each, Subject.of(name).context())));
-    return listing(
-        before.signed(number.orElse(0), Optional.empty()),
+    return addUnsupported(
+        before.withHighestIdAndSigner(number.orElse(0), Optional.empty()),
         ownKey,
         new UnsupportedRecord(offset, record.key(), subject, shortened(reason), true, id));
   }
@@ -86,15 +87,15 @@ final class Replay {
     };
   }
 
-  private Registry servingInPart(Registry state, RecordKey key, String reason) {
-    return listing(
+  private Registry markPartlySupported(Registry state, RecordKey key, String reason) {
+    return addUnsupported(
         state,
         key.text(),
         new UnsupportedRecord(
             offset, record.key(), subjectOf(key), shortened(reason), false, Optional.empty()));
   }
 
-  private Registry listing(Registry state, String ownKey, UnsupportedRecord unsupported) {
+  private Registry addUnsupported(Registry state, String ownKey, UnsupportedRecord unsupported) {
     onUnsupported.accept(unsupported);
     return state.with(state.unsupported().with(ownKey, unsupported));
   }
@@ -114,10 +115,13 @@ final class Replay {
                   + " schema again, and restart its producers.")
               .formatted(version.id()));
     }
-    Registry after = state.with(state.index().with(version)).signed(version.id(), Optional.empty());
+    Registry after =
+        state
+            .with(state.index().with(version))
+            .withHighestIdAndSigner(version.id(), Optional.empty());
     return unservedPartOf(version)
         .filter(_ -> !SchemaRecord.isAccepted(value.get()))
-        .map(reason -> servingInPart(after, new RecordKey.OfVersion(key), reason))
+        .map(reason -> markPartlySupported(after, new RecordKey.OfVersion(key), reason))
         .orElse(after);
   }
 
@@ -154,13 +158,13 @@ final class Replay {
   private Registry withRecordOfSubject(
       Registry state, RecordKey.OfSubject key, Optional<JsonObject> value) {
     return switch (key.type()) {
-      case SchemaRecord.CONFIG -> spelling(key, withConfig(state, key, value));
-      case SchemaRecord.MODE -> spelling(key, withMode(state, key, value));
+      case SchemaRecord.CONFIG -> rememberKeySpelling(key, withConfig(state, key, value));
+      case SchemaRecord.MODE -> rememberKeySpelling(key, withMode(state, key, value));
       case SchemaRecord.DELETE_SUBJECT ->
           value
-              .map(each -> deletedUpTo(state, key.subject(), SchemaRecord.versionIn(each)))
+              .map(each -> softDeleteUpTo(state, key.subject(), SchemaRecord.versionIn(each)))
               .orElse(state);
-      default -> value.isPresent() ? cleared(state, key.subject()) : state;
+      default -> value.isPresent() ? removeSoftDeleted(state, key.subject()) : state;
     };
   }
 
@@ -169,7 +173,7 @@ final class Replay {
     List<String> fields = value.map(Config::new).map(Config::unsupportedFields).orElse(List.of());
     return fields.isEmpty()
         ? after
-        : servingInPart(
+        : markPartlySupported(
             after,
             key,
             "This registry cannot apply the config's %s. Change that with PUT /config: null removes"
@@ -182,13 +186,13 @@ final class Replay {
     Registry after = state.withModes(state.modes().with(key.subject(), mode));
     return mode.filter(name -> Mode.named(name).isEmpty())
         .map("The mode %s is treated as READONLY. Set another one with PUT /mode."::formatted)
-        .map(reason -> servingInPart(after, key, reason))
+        .map(reason -> markPartlySupported(after, key, reason))
         .orElse(after);
   }
 
-  private static Registry deletedUpTo(Registry state, String subject, int last) {
+  private static Registry softDeleteUpTo(Registry state, String subject, int last) {
     SchemaIndex after = state.index();
-    for (SchemaVersion each : state.index().newestOf(subject, false).toList()) {
+    for (SchemaVersion each : state.index().versionsNewestFirst(subject, false).toList()) {
       after = each.version() <= last ? after.with(each.asDeleted()) : after;
     }
     return state.with(after);
@@ -198,11 +202,11 @@ final class Replay {
    * Applies a CLEAR_SUBJECT record, which removes the soft-deleted versions of a subject or
    * context. An empty subject means all contexts.
    */
-  private static Registry cleared(Registry state, String subject) {
+  private static Registry removeSoftDeleted(Registry state, String subject) {
     Subject scope =
         subject.isEmpty() ? new Subject(Subject.GLOBAL_CONTEXT, "") : Subject.of(subject);
     Registry after = state;
-    for (SchemaVersion each : state.index().within(scope, true).toList()) {
+    for (SchemaVersion each : state.index().versionsInScope(scope, true).toList()) {
       if (each.isDeleted()) {
         after =
             after
@@ -213,7 +217,7 @@ final class Replay {
     return after;
   }
 
-  private Registry spelling(RecordKey key, Registry state) {
+  private Registry rememberKeySpelling(RecordKey key, Registry state) {
     String ownKey = key.text();
     return record.key().equals(ownKey)
         ? state
@@ -221,9 +225,9 @@ final class Replay {
             state.otherKeys().with(ownKey, record.value().map(_ -> record.key())));
   }
 
-  private Registry signed(Registry state, JsonObject signature) {
+  private Registry applySignature(Registry state, JsonObject signature) {
     boolean isInPlace = signature.number("offset").equals(Optional.of(offset));
-    return state.signed(
+    return state.withHighestIdAndSigner(
         signature.integer("highestId").orElse(0),
         signature.string("barnabasCluster").filter(_ -> isInPlace));
   }

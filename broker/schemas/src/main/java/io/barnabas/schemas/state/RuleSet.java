@@ -49,7 +49,7 @@ public record RuleSet(JsonObject json) {
   public RuleSet {
     for (String list : LISTS) {
       json =
-          json.changing(
+          json.withTransformedField(
               list,
               value ->
                   value instanceof List<?> rules
@@ -64,8 +64,8 @@ public record RuleSet(JsonObject json) {
         ? RULE_DEFAULTS
             .withAll(
                 JsonObject.asObject("rule", rule)
-                    .changing("tags", CanonicalJson::set)
-                    .changing("params", CanonicalJson.eachValue(CanonicalJson::text))
+                    .withTransformedField("tags", CanonicalJson::set)
+                    .withTransformedField("params", CanonicalJson.eachValue(CanonicalJson::text))
                     .withoutEmptyFields())
             .fields()
         : rule;

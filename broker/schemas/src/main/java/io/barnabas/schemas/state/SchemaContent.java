@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The content that a schema ID identifies: the schema's type, text, references, metadata and rules.
+ *
  * @param metadata a JSON object as its record spells it; {@link #contract} parses it
  * @param ruleSet a JSON object as its record spells it; {@link #contract} parses it
  */
@@ -139,7 +140,7 @@ public record SchemaContent(
   }
 
   /** The GUID that releases up to {@code barnabas.version} 3 have computed. */
-  UUID earlierHash() {
+  UUID legacyHash() {
     MessageDigest md5 = digestOfSchema();
     metadata.ifPresent(json -> md5.update(json.getBytes(UTF_8)));
     ruleSet.ifPresent(json -> md5.update(json.getBytes(UTF_8)));

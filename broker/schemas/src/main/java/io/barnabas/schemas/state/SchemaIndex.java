@@ -18,6 +18,7 @@ import org.pcollections.TreePSet;
 
 /**
  * An immutable index of all schema versions by subject, ID, hash and reference.
+ *
  * @param versions ordered by subject and version
  * @param hashes the GUIDs and the {@link SchemaContent#hash} of each ID; usually they are equal
  * @param referrers for each version, the versions that refer to it
@@ -46,8 +47,9 @@ public record SchemaIndex(
   /**
    * A schema ID with its content and the versions that use it. The first record with an ID defines
    * its content, whatever later records say.
+   *
    * @param otherGuids further GUIDs that Confluent's registry or an earlier release has given the
-   * schema
+   *     schema
    * @param usedBy the versions that have this ID; never empty
    */
   public record Identified(
@@ -62,7 +64,7 @@ public record SchemaIndex(
       List<UUID> computed =
           content.hasContract()
               ? Stream.concat(
-                      Stream.of(content.hash(), content.earlierHash()),
+                      Stream.of(content.hash(), content.legacyHash()),
                       SchemaRecord.md5Of(first).stream())
                   .toList()
               : List.of();
@@ -88,7 +90,7 @@ public record SchemaIndex(
      * Returns whether the subject with this unqualified name, in this ID's context, has a version
      * with this ID.
      */
-    public boolean isOfName(String name) {
+    public boolean isUsedBySubjectNamed(String name) {
       return versionIn(new Subject(id.context(), name).qualified()).isPresent();
     }
 
@@ -112,7 +114,7 @@ public record SchemaIndex(
   }
 
   /** A subject's versions, the newest first. */
-  public Stream<SchemaVersion> newestOf(String subject, boolean withDeleted) {
+  public Stream<SchemaVersion> versionsNewestFirst(String subject, boolean withDeleted) {
     return Stream.iterate(
             versions.floorEntry(new VersionKey(subject, Integer.MAX_VALUE)),
             entry -> entry != null && entry.getKey().subject().equals(subject),
@@ -122,8 +124,8 @@ public record SchemaIndex(
   }
 
   /** Whether the subject has a version, even a soft-deleted one. */
-  public boolean has(String subject) {
-    return newestOf(subject, true).findAny().isPresent();
+  public boolean hasSubject(String subject) {
+    return versionsNewestFirst(subject, true).findAny().isPresent();
   }
 
   /** The versions of a context's subjects whose names have a prefix, in their order. */
@@ -139,9 +141,9 @@ public record SchemaIndex(
    * Returns the versions of one subject, of all subjects in a context, or, for the global context,
    * of all subjects.
    */
-  public Stream<SchemaVersion> within(Subject scope, boolean withDeleted) {
+  public Stream<SchemaVersion> versionsInScope(Subject scope, boolean withDeleted) {
     if (!scope.isWholeContext()) {
-      return newestOf(scope.qualified(), withDeleted);
+      return versionsNewestFirst(scope.qualified(), withDeleted);
     }
     return contexts()
         .map(context -> new Subject(context, ""))
@@ -177,7 +179,7 @@ public record SchemaIndex(
    * Returns whether any version of a subject that matches {@code wanted} refers to this version,
    * directly or indirectly.
    */
-  public boolean isPartOf(VersionKey part, Predicate<String> wanted) {
+  public boolean isReferencedFrom(VersionKey part, Predicate<String> wanted) {
     Set<VersionKey> seen = new HashSet<>();
     Deque<VersionKey> open = new ArrayDeque<>(List.of(part));
     while (!open.isEmpty()) {
@@ -222,7 +224,7 @@ public record SchemaIndex(
     return byId(id)
         .filter(schema -> !schema.otherGuids().isEmpty())
         .filter(schema -> all(schema.usedBy(), true).anyMatch(each -> !each.isGuidStored()))
-        .map(schema -> schema.content().earlierHash());
+        .map(schema -> schema.content().legacyHash());
   }
 
   public Optional<Identified> byContent(String context, SchemaContent content) {

@@ -172,8 +172,9 @@ public record SchemaRecord(String key, Optional<String> value) {
    * Returns the NOOP record that ends each batch that this registry writes, and that other
    * registries ignore. It preserves the highest ID after that schema is deleted, and shows that
    * this cluster wrote the topic last.
+   *
    * @param offset the offset that this record should get. At any other offset it is a copy or has
-   * lost a race with another writer.
+   *     lost a race with another writer.
    */
   public static SchemaRecord signature(String clusterId, long offset, int highestId) {
     return new SchemaRecord(
@@ -184,7 +185,7 @@ public record SchemaRecord(String key, Optional<String> value) {
    * Returns this record after checking that it can be encoded and parsed again. Throws an {@link
    * IllegalArgumentException} otherwise.
    */
-  public SchemaRecord readable() {
+  public SchemaRecord requireReadable() {
     if (!UTF_8.newEncoder().canEncode(key + value.orElse(""))) {
       throw new IllegalArgumentException("Its text has half of a surrogate pair.");
     }

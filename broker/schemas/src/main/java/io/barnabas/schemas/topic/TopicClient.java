@@ -50,6 +50,7 @@ public final class TopicClient implements AutoCloseable {
 
   /**
    * The result of one fetch from {@code _schemas}.
+   *
    * @param hasDiverged whether the leader's log no longer has the records that were read before
    */
   record Fetched(MemoryRecords records, long highWatermark, boolean hasDiverged) {}
@@ -97,7 +98,8 @@ public final class TopicClient implements AutoCloseable {
                         .setName(SchemasTopic.NAME)
                         .setPartitions(List.of(partition))));
     var response =
-        (ListOffsetsResponseData) ask(topic.leader(), LIST_OFFSETS_VERSION, request, TIMEOUT_MS);
+        (ListOffsetsResponseData)
+            sendAndWait(topic.leader(), LIST_OFFSETS_VERSION, request, TIMEOUT_MS);
     var found = response.topics().getFirst().partitions().getFirst();
     check(found.errorCode());
     return found.offset();
@@ -123,7 +125,7 @@ public final class TopicClient implements AutoCloseable {
                         .setTopicId(topic.id())
                         .setPartitions(List.of(partition))));
     var response =
-        (FetchResponseData) ask(topic.leader(), FETCH_VERSION, request, FETCH_TIMEOUT_MS);
+        (FetchResponseData) sendAndWait(topic.leader(), FETCH_VERSION, request, FETCH_TIMEOUT_MS);
     check(response.errorCode());
     if (response.responses().isEmpty()) {
       throw unavailable("a quota throttles this node's fetches");
@@ -161,14 +163,14 @@ public final class TopicClient implements AutoCloseable {
     var request = new DescribeGroupsRequestData().setGroups(List.of(group));
     var found =
         ((DescribeGroupsResponseData)
-                ask(coordinator, DESCRIBE_GROUPS_VERSION, request, TIMEOUT_MS))
+                sendAndWait(coordinator, DESCRIBE_GROUPS_VERSION, request, TIMEOUT_MS))
             .groups()
             .getFirst();
     check(found.errorCode());
     return found.protocolType().equals(protocolType) && !found.members().isEmpty();
   }
 
-  private ApiMessage ask(int broker, short version, ApiMessage request, int timeoutMs) {
+  private ApiMessage sendAndWait(int broker, short version, ApiMessage request, int timeoutMs) {
     if (broker == PartitionImage.NO_LEADER) {
       throw unavailable("a partition has no leader");
     }

@@ -29,7 +29,7 @@ public final class TopicFollower {
   private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
 
   /** The pause between fetches while a request is waiting for a newer state. */
-  private static final long HURRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long URGENT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -76,16 +76,16 @@ public final class TopicFollower {
       try {
         if (replay.advance()) {
           publish(replay.state(), beganNanos);
-          signal.pause(waiting.get() > 0 ? HURRY_NANOS : POLL_NANOS);
+          signal.pause(waiting.get() > 0 ? URGENT_POLL_NANOS : POLL_NANOS);
         }
       } catch (RestException e) {
-        failed(String.valueOf(e.getMessage()));
+        recordFailureAndPause(String.valueOf(e.getMessage()));
       } catch (RuntimeException | Error e) {
         Defects.rethrowIfFatal(e);
         if (defects.isDue("")) {
           LOG.error("The schema registry cannot read {}", SchemasTopic.NAME, e);
         }
-        failed(e.toString());
+        recordFailureAndPause(e.toString());
       }
       heap.set(replay.state().registry().heapBytes());
     }
@@ -104,10 +104,10 @@ public final class TopicFollower {
     monitor.update(() -> loaded = Optional.of(snapshot));
   }
 
-  private void failed(String reason) {
+  private void recordFailureAndPause(String reason) {
     failure = Optional.of(reason);
     status.failed(reason);
-    signal.pause(waiting.get() > 0 ? HURRY_NANOS : RETRY_NANOS);
+    signal.pause(waiting.get() > 0 ? URGENT_POLL_NANOS : RETRY_NANOS);
   }
 
   /**
@@ -125,18 +125,18 @@ public final class TopicFollower {
    * Returns a snapshot that has caught up with the leader, or the last loaded one while fetches are
    * failing, so that clients can keep using existing schemas.
    */
-  public Snapshot recent() {
+  public Snapshot recentSnapshot() {
     Optional<Snapshot> known = loaded();
-    return known.isPresent() && failure.isPresent() ? known.get() : caughtUp();
+    return known.isPresent() && failure.isPresent() ? known.get() : catchUpOrLastSnapshot();
   }
 
   /**
    * Tries to catch up with the leader even if the last fetch failed, and returns that snapshot.
    * Falls back to the last loaded snapshot if the leader does not respond.
    */
-  public Snapshot caughtUp() {
+  public Snapshot catchUpOrLastSnapshot() {
     try {
-      return ofLeader();
+      return catchUpWithLeader();
     } catch (RestException e) {
       return loaded().orElseThrow(() -> e);
     }
@@ -145,12 +145,12 @@ public final class TopicFollower {
   /**
    * A state with every change that was acknowledged before this call, or a {@link RestException}.
    */
-  public Snapshot confirmed() {
+  public Snapshot confirmedSnapshot() {
     client.refreshImage();
-    return ofLeader();
+    return catchUpWithLeader();
   }
 
-  private Snapshot ofLeader() {
+  private Snapshot catchUpWithLeader() {
     Optional<SchemasTopic> topic = SchemasTopic.in(node.image());
     return topic.isEmpty()
         ? Snapshot.NO_TOPIC

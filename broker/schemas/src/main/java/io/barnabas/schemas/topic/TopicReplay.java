@@ -69,7 +69,7 @@ final class TopicReplay {
     }
     SchemasTopic topic = found.get();
     if (!topic.id().equals(state.topicId())) {
-      begin(topic, afterDeletion());
+      restartFromLogStart(topic, afterDeletion());
     }
     TopicClient.Fetched fetched = client.fetch(topic, state);
     if (fetched.hasDiverged()
@@ -77,7 +77,7 @@ final class TopicReplay {
       LOG.info(
           "The schema registry reads {} again, because records that it knew are gone",
           SchemasTopic.NAME);
-      begin(topic, state.registry().forReload());
+      restartFromLogStart(topic, state.registry().forReload());
       return false;
     }
     long before = state.offset();
@@ -115,7 +115,7 @@ final class TopicReplay {
     return state.registry().forReload();
   }
 
-  private void begin(SchemasTopic topic, Registry empty) {
+  private void restartFromLogStart(SchemasTopic topic, Registry empty) {
     state = new Snapshot(topic.id(), topic.leaderEpoch(), client.startOffset(topic), -1, empty, 0);
     fetchedNanos = node.nanoTime();
   }
@@ -178,7 +178,7 @@ final class TopicReplay {
         record.hasKey() && record.keySize() <= MAX_KEY_BYTES ? Utils.utf8(record.key()) : "";
     if (record.valueSize() > MAX_VALUE_BYTES) {
       String reason = "Its value has more than %s MiB.".formatted(MAX_VALUE_BYTES >> 20);
-      return before.skipping(key, record.offset(), reason, onUnsupported);
+      return before.skipRecord(key, record.offset(), reason, onUnsupported);
     }
     Optional<String> value = Optional.ofNullable(record.value()).map(Utils::utf8);
     return before.replay(new SchemaRecord(key, value), record.offset(), onUnsupported);

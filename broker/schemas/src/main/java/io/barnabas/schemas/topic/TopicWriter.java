@@ -103,7 +103,8 @@ public final class TopicWriter {
   }
 
   private MemoryRecords batch(Snapshot state, Outcome outcome, Optional<String> user) {
-    List<SchemaRecord> records = new ArrayList<>(state.registry().withOtherKeys(outcome.records()));
+    List<SchemaRecord> records =
+        new ArrayList<>(state.registry().withTombstonesForOtherSpellings(outcome.records()));
     Registry after = guard.registryOf(state);
     for (SchemaRecord each : records) {
       after = after.replay(each, -1);

@@ -24,7 +24,7 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
    * Returns a message that explains why the registry is read-only, or empty if it may be written.
    */
   public Optional<String> whyReadOnly(Snapshot state) {
-    return whyCopied(state).or(() -> whyForeign(state));
+    return whyRestoringOrMirrored(state).or(() -> whyOwnedByOtherRegistry(state));
   }
 
   /**
@@ -32,7 +32,7 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
    * mirrored. A forced takeover cannot override this, because the records still to come have IDs
    * too.
    */
-  private Optional<String> whyCopied(Snapshot state) {
+  private Optional<String> whyRestoringOrMirrored(Snapshot state) {
     return RestoredSchemas.isUnderWay(node.image())
         ? Optional.of("The registry is read-only until the restore from the bucket has ended.")
         : whyMirrored(state);
@@ -48,8 +48,11 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
                 .formatted(topic.mirror(), SchemasTopic.NAME));
   }
 
-  private Optional<String> whyForeign(Snapshot state) {
-    return state.offset() == 0 || endsAtPromotion(state) || endsAtRestore(state) || isOwn(state)
+  private Optional<String> whyOwnedByOtherRegistry(Snapshot state) {
+    return state.offset() == 0
+            || endsAtPromotion(state)
+            || endsAtRestore(state)
+            || wasLastWrittenByThisCluster(state)
         ? Optional.empty()
         : Optional.of(
             ("The registry is read-only, because another one has written %s last. Stop that one,"
@@ -76,13 +79,16 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
   Registry registryOf(Snapshot state) {
     int skippedIds =
         RestoredSchemas.of(node.image())
-            .filter(restored -> state.offset() <= restored.endOffset() || !isOwn(state))
+            .filter(restored ->
+                state.offset() <= restored.endOffset() || !wasLastWrittenByThisCluster(state))
             .map(RestoredSchemas::skippedIds)
             .orElse(0);
-    return state.registry().withGap(skippedIds + (endsAtPromotion(state) ? PROMOTION_GAP : 0));
+    return state
+        .registry()
+        .withSkippedIds(skippedIds + (endsAtPromotion(state) ? PROMOTION_GAP : 0));
   }
 
-  private boolean isOwn(Snapshot state) {
+  private boolean wasLastWrittenByThisCluster(Snapshot state) {
     return state.registry().signedBy().equals(Optional.of(node.image().clusterId()));
   }
 
@@ -91,7 +97,7 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
    * are unsafe, or another registry is running. May send a request to another broker.
    */
   void check(SchemasTopic topic, Snapshot state, boolean takesOver) {
-    Optional<String> reason = takesOver ? whyCopied(state) : whyReadOnly(state);
+    Optional<String> reason = takesOver ? whyRestoringOrMirrored(state) : whyReadOnly(state);
     if (reason.isPresent()) {
       throw ErrorCode.NOT_PERMITTED.because("%s", reason.get());
     }
@@ -107,7 +113,7 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
               + " schemas.",
           SchemasTopic.NAME);
     }
-    if (isOwn(state)) {
+    if (wasLastWrittenByThisCluster(state)) {
       return;
     }
     if (!node.topicSetting("flush.messages").equals("1")) {

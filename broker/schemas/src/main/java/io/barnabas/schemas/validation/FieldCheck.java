@@ -51,6 +51,7 @@ final class FieldCheck {
 
   /**
    * Creates the check for one batch.
+   *
    * @param part "key" or "value"
    */
   FieldCheck(String part, SchemaValidation mode, String topic, Predicate<SchemaName> isOfSubject) {
@@ -104,9 +105,10 @@ final class FieldCheck {
   /**
    * Finishes the check of the current record, and returns an error message if its schema is missing
    * or not of the subject.
+   *
    * @param ownHead the first five bytes of the key or value, as a number
    */
-  Optional<String> problem(long ownHead) {
+  Optional<String> finishRecord(long ownHead) {
     long head = hasHeader ? headerHead : ownHead > MAX_HEAD ? RecordCheck.SHORT : ownHead;
     UUID guid = hasHeader ? headerGuid : null;
     hasHeader = false;
@@ -121,7 +123,7 @@ final class FieldCheck {
         validHeads = Arrays.copyOf(validHeads, validHeads.length + 1);
         validHeads[validHeads.length - 1] = judgedHead;
       }
-      verdict = judge(head, guid);
+      verdict = lookUpSchema(head, guid);
       judgedHead = head;
       judgedGuid = guid;
     }
@@ -137,7 +139,7 @@ final class FieldCheck {
     return false;
   }
 
-  private Optional<String> judge(long head, @Nullable UUID guid) {
+  private Optional<String> lookUpSchema(long head, @Nullable UUID guid) {
     if (guid == null && head == RecordCheck.SHORT) {
       return Optional.of(
           "%sthe %s has no schema ID of the subject %s-%s"

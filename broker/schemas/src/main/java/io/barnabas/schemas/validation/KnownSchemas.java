@@ -43,8 +43,8 @@ public final class KnownSchemas {
    * Returns whether the subject has the schema, after catching up with the leader of {@code
    * _schemas}. Throws a {@link RestException} if the leader is unavailable.
    */
-  boolean confirms(String subject, SchemaName schema) {
-    return has(follower.confirmed(), subject, schema);
+  boolean hasAfterCatchingUp(String subject, SchemaName schema) {
+    return has(follower.confirmedSnapshot(), subject, schema);
   }
 
   /**
@@ -55,7 +55,7 @@ public final class KnownSchemas {
   boolean mayHave(String subject, SchemaName schema) {
     Long asked = askedNanos.get(subject);
     if (asked == null || clock.nanoTime() - asked >= PAUSE_NANOS) {
-      if (follower.loaded().isPresent() && has(follower.recent(), subject, schema)) {
+      if (follower.loaded().isPresent() && has(follower.recentSnapshot(), subject, schema)) {
         return true;
       }
       if (askedNanos.size() >= MAX_SUBJECTS) {
@@ -67,6 +67,6 @@ public final class KnownSchemas {
   }
 
   private static boolean has(Snapshot state, String subject, SchemaName schema) {
-    return schema.isOf(subject, state.registry());
+    return schema.belongsToSubject(subject, state.registry());
   }
 }

@@ -86,6 +86,7 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
 
   /**
    * Creates the check for one batch.
+   *
    * @param known the registry's schemas; empty if this node has no registry
    * @param configs the topic's own settings
    */
@@ -107,7 +108,8 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
     String topic = partition.topic();
     return mode == SchemaValidation.OFF
         ? null
-        : new FieldCheck(part, mode, topic, name -> isOf(topic + "-" + part, name, mode));
+        : new FieldCheck(
+            part, mode, topic, name -> subjectHasSchema(topic + "-" + part, name, mode));
   }
 
   @Override
@@ -134,14 +136,16 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
   public Optional<String> endRecord(long keyHead, long valueHead) {
     long key = keys == null ? NULL : keyHead;
     long value = values == null ? NULL : valueHead;
-    return key == passedKeyHead && value == passedValueHead ? Optional.empty() : judge(key, value);
+    return key == passedKeyHead && value == passedValueHead
+        ? Optional.empty()
+        : checkRecord(key, value);
   }
 
-  private Optional<String> judge(long keyHead, long valueHead) {
+  private Optional<String> checkRecord(long keyHead, long valueHead) {
     boolean hasHeader =
         (keys != null && keys.hasHeader()) || (values != null && values.hasHeader());
-    Optional<String> ofKey = keys == null ? Optional.empty() : keys.problem(keyHead);
-    Optional<String> ofValue = values == null ? Optional.empty() : values.problem(valueHead);
+    Optional<String> ofKey = keys == null ? Optional.empty() : keys.finishRecord(keyHead);
+    Optional<String> ofValue = values == null ? Optional.empty() : values.finishRecord(valueHead);
     if (ofKey.isEmpty() && ofValue.isEmpty()) {
       // Without a registry no ID is confirmed, and the metric must not say that all is well.
       if (known.isEmpty() && counted.isPresent()) {
@@ -167,7 +171,7 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
     return check != null && check.mode() == SchemaValidation.REFUSE;
   }
 
-  private boolean isOf(String subject, SchemaName name, SchemaValidation mode) {
+  private boolean subjectHasSchema(String subject, SchemaName name, SchemaValidation mode) {
     if (known.isEmpty()) {
       String sentence =
           Refusal.SCHEMA_CHECK
@@ -186,7 +190,9 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
     long beganNanos = world.clock().nanoTime();
     try {
       isConfirmed = mode == SchemaValidation.REFUSE;
-      return isConfirmed ? known.get().confirms(subject, name) : known.get().mayHave(subject, name);
+      return isConfirmed
+          ? known.get().hasAfterCatchingUp(subject, name)
+          : known.get().mayHave(subject, name);
     } catch (RestException e) {
       // Producers try again after this error, as when no transaction coordinator responds.
       throw new NotEnoughReplicasException(

@@ -16,14 +16,15 @@ sealed interface SchemaName {
    * contexts count only while the default context has neither the subject nor an alias; otherwise a
    * producer could evade its compatibility level.
    */
-  default boolean isOf(String subject, Registry registry) {
+  default boolean belongsToSubject(String subject, Registry registry) {
     List<Identified> schemas = schemasIn(registry.index());
     if (anyIsOf(subject, schemas)) {
       return true;
     }
     String target = registry.followingAlias(subject);
     return target.equals(subject)
-        ? !registry.index().has(subject) && schemas.stream().anyMatch(it -> it.isOfName(subject))
+        ? !registry.index().hasSubject(subject)
+            && schemas.stream().anyMatch(it -> it.isUsedBySubjectNamed(subject))
         : anyIsOf(target, schemas);
   }
 

@@ -187,7 +187,7 @@ public final class AclAdmission implements Admission {
     public boolean allows(AclOperation operation, ResourceType type, String name) {
       Verdict verdict = verdict(operation, type, name);
       if (!verdict.isAllowed()) {
-        refused(operation, type, name, verdict);
+        recordDenial(operation, type, name, verdict);
       }
       return verdict.isAllowed() || !enforces;
     }
@@ -197,7 +197,8 @@ public final class AclAdmission implements Admission {
       Verdict verdict = clusterAction();
       boolean isNode = verdict.isAllowed() && nodes.includes(client);
       if (!isNode) {
-        refused(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME, verdict);
+        recordDenial(
+            AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME, verdict);
       }
       return isNode || !enforces;
     }
@@ -211,7 +212,8 @@ public final class AclAdmission implements Admission {
       return verdict(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     }
 
-    private void refused(AclOperation operation, ResourceType type, String name, Verdict verdict) {
+    private void recordDenial(
+        AclOperation operation, ResourceType type, String name, Verdict verdict) {
       refusals.line(subject(), operation, type, name, verdict).ifPresent(LOG::info);
       if (enforces) {
         activity.recordRefusal(DenialDescriber.of(api, operation, type, name, verdict));
@@ -246,7 +248,7 @@ public final class AclAdmission implements Admission {
 
     @Override
     public boolean allowsOnAnyResource(AclOperation operation, ResourceType type) {
-      return !enforces || authorizer.allowsSome(security, subject(), operation, type);
+      return !enforces || authorizer.allowsOnAnyResource(security, subject(), operation, type);
     }
   }
 }

@@ -67,7 +67,7 @@ final class RefusalLog {
   Optional<String> line(
       Subject subject, AclOperation operation, ResourceType type, String name, Verdict verdict) {
     String start = name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
-    if (isKnown(new Refusal(subject, operation, type, start))) {
+    if (checkAndMarkRecent(new Refusal(subject, operation, type, start))) {
       return Optional.empty();
     }
     String line =
@@ -86,7 +86,7 @@ final class RefusalLog {
     return lines.tryLog(source, shown).isPresent() ? Optional.of(shown) : Optional.empty();
   }
 
-  private boolean isKnown(Refusal refusal) {
+  private boolean checkAndMarkRecent(Refusal refusal) {
     long now = clock.nanoTime();
     Long last = known.get(refusal);
     if (last != null && now - last < periodNanos) {

@@ -19,9 +19,10 @@ import org.apache.kafka.common.resource.ResourceType;
  * Decides a client's permissions as Apache Kafka's StandardAuthorizer does. Super users may do
  * everything. A matching DENY ACL overrides all ALLOW ACLs, and nothing is allowed without an ACL.
  * The result is a pure function of the ACLs.
+ *
  * @param superUsers principals such as User:admin
  * @param allowsWithoutRules whether resources without any ACL are open to all. Unlike in Kafka,
- * users and delegation tokens never are.
+ *     users and delegation tokens never are.
  */
 public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
   private static final String EVERYBODY = "User:*";
@@ -44,6 +45,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
 
   /**
    * The client whose access is being authorized.
+   *
    * @param principal its authenticated name, such as User:alice
    * @param host its IP address as text
    */
@@ -51,6 +53,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
 
   /**
    * The result of an authorization check.
+   *
    * @param rule the ACL that decided; empty if none matched
    */
   public record Verdict(boolean isAllowed, Reason reason, Optional<AclBinding> rule) {
@@ -89,7 +92,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
       hasRules = true;
       for (String principal : new String[] {subject.principal(), EVERYBODY}) {
         for (AclBinding rule : security.aclIndex().rules(pattern, principal)) {
-          if (fits(rule.entry(), subject.host(), operation)) {
+          if (matchesHostAndOperation(rule.entry(), subject.host(), operation)) {
             if (rule.entry().permissionType() == DENY) {
               return Verdict.by(rule);
             }
@@ -102,7 +105,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
     return allowed.orElseGet(() ->
         hadRules
             ? new Verdict(false, Reason.NO_RULE_FITS)
-            : new Verdict(isOpen(type), Reason.NO_RULES));
+            : new Verdict(isOpenWithoutAcls(type), Reason.NO_RULES));
   }
 
   /**
@@ -110,11 +113,12 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
    * delegation tokens never are, because operations on them let a client authenticate as another
    * user.
    */
-  private boolean isOpen(ResourceType type) {
+  private boolean isOpenWithoutAcls(ResourceType type) {
     return allowsWithoutRules && type != ResourceType.USER && type != ResourceType.DELEGATION_TOKEN;
   }
 
-  private static boolean fits(AccessControlEntry entry, String host, AclOperation operation) {
+  private static boolean matchesHostAndOperation(
+      AccessControlEntry entry, String host, AclOperation operation) {
     return HostPatterns.includes(entry.host(), host)
         && (entry.operation() == AclOperation.ALL
             || entry.operation() == operation
@@ -133,7 +137,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
    * Whether there may be any resource of a type on which the operation is allowed. Looks at all
    * rules.
    */
-  public boolean allowsSome(
+  public boolean allowsOnAnyResource(
       SecurityImage security, Subject subject, AclOperation operation, ResourceType type) {
     // As in Kafka, a check of an arbitrary name covers super users and resources without ACLs.
     if (decide(security, subject, operation, type, "hardcode").isAllowed()) {

@@ -50,13 +50,13 @@ public record CreateDelegationToken(
   }
 
   /** Whether all nodes that may be in the cluster can read the metadata records of tokens. */
-  public static boolean isPossible(ClusterImage image) {
+  public static boolean isSupportedByCluster(ClusterImage image) {
     return Features.release(image) >= ReleaseLevels.DELEGATION_TOKENS;
   }
 
   @Override
   public Decision<DelegationTokenImage> decide(ClusterImage image, long nowMs) {
-    if (!isPossible(image)) {
+    if (!isSupportedByCluster(image)) {
       throw new UnsupportedVersionException(
           "Delegation tokens need level %s of %s."
               .formatted(ReleaseLevels.DELEGATION_TOKENS, Features.RELEASE));

@@ -35,14 +35,14 @@ public final class TokenExpiry implements AutoCloseable {
   }
 
   private void submit() {
-    var _ = controller.submit(new RemoveExpiredTokens()).whenComplete(this::decided);
+    var _ = controller.submit(new RemoveExpiredTokens()).whenComplete(this::onRemovalDone);
   }
 
   /**
    * Records the result of a removal and schedules the next. Runs on the controller's thread, so it
    * must not block.
    */
-  private void decided(Integer removed, @Nullable Throwable failure) {
+  private void onRemovalDone(Integer removed, @Nullable Throwable failure) {
     TaskStatus status = world.tasks().of(SecurityDeclarations.TOKEN_EXPIRY);
     if (failure == null) {
       status.succeeded();

@@ -13,8 +13,9 @@ import java.util.UUID;
  * The request by which a node converts its authenticated connection to a controller listener into a
  * quorum connection or a reverse connection. The response is the byte Y or N, followed by the
  * admitted user's name or the reason for the refusal.
+ *
  * @param isReverse true if the controller is to use the connection as if it had opened it; false if
- * the sender continues with the quorum's gRPC
+ *     the sender continues with the quorum's gRPC
  */
 public record ConnectionHandOver(boolean isReverse, int nodeId, UUID directoryId) {
   private static final short VERSION = 0;
@@ -44,7 +45,7 @@ public record ConnectionHandOver(boolean isReverse, int nodeId, UUID directoryId
    * @return the name of the user as which the peer has admitted this node
    * @throws ProtocolException if the peer refuses
    */
-  public String ask(Connection open) throws IOException {
+  public String sendAndAwaitAcceptance(Connection open) throws IOException {
     open.write(
         ByteBuffer.allocate(Integer.BYTES + Short.BYTES + BYTES)
             .putInt(Short.BYTES + BYTES)

@@ -64,37 +64,42 @@ final class ControllerAcceptor implements SniffingListener.Sorter {
     boolean takesPlainText = tls.isEmpty() || security.tlsMode() != TlsMode.REQUIRED;
     boolean isOpen = takesPlainText && security.user().isEmpty();
     return switch (connection.protocol()) {
-      case HTTP2 -> isOpen ? toQuorum(connection) : refuse(connection, expectation());
+      case HTTP2 ->
+          isOpen ? passToQuorum(connection) : refuse(connection, protocolMismatchReason());
       case HTTP2_IN_TLS ->
           security.certificates().hasGrpcTls()
-              ? toQuorum(connection)
-              : refuse(connection, expectation());
-      case TLS -> tls.isPresent() ? withTls(connection) : refuse(connection, expectation());
+              ? passToQuorum(connection)
+              : refuse(connection, protocolMismatchReason());
+      case TLS ->
+          tls.isPresent()
+              ? acceptWithTls(connection)
+              : refuse(connection, protocolMismatchReason());
       case KAFKA ->
           takesPlainText
-              ? forRequests(connection, KafkaPrincipal.ANONYMOUS, isOpen)
-              : refuse(connection, expectation());
+              ? wrapForKafkaRequests(connection, KafkaPrincipal.ANONYMOUS, isOpen)
+              : refuse(connection, protocolMismatchReason());
     };
   }
 
-  private String expectation() {
+  private String protocolMismatchReason() {
     return "its security protocol or TLS settings are not those of this listener, which has "
         + security.protocol();
   }
 
-  private Optional<Connection> toQuorum(Connection connection) {
+  private Optional<Connection> passToQuorum(Connection connection) {
     targets.quorum().acceptConnection(connection);
     return Optional.empty();
   }
 
-  private Optional<Connection> withTls(Connection stream) throws IOException {
+  private Optional<Connection> acceptWithTls(Connection stream) throws IOException {
     TlsConnection connection = tls.orElseThrow().wrapAcceptedConnection(stream);
     try {
       connection.ensureHandshake();
       if (security.certificates().areDemanded()) {
         certificates.orElseThrow().check(connection.certificates());
       }
-      return forRequests(connection, principal(connection), security.certificates().areDemanded());
+      return wrapForKafkaRequests(
+          connection, principal(connection), security.certificates().areDemanded());
     } catch (TlsException | CertificateException e) {
       return refuse(connection, String.valueOf(e.getMessage()));
     }
@@ -121,7 +126,7 @@ final class ControllerAcceptor implements SniffingListener.Sorter {
    *
    * @param isNode whether the peer counts as a node whatever its principal is
    */
-  private Optional<Connection> forRequests(
+  private Optional<Connection> wrapForKafkaRequests(
       Connection connection, KafkaPrincipal principal, boolean isNode) {
     return Optional.of(
         new NodeConnection(

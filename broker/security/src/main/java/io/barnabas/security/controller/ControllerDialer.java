@@ -31,6 +31,7 @@ final class ControllerDialer {
 
   /**
    * A connection whose hand-over the controller has accepted.
+   *
    * @param principal the principal as which the controller has authenticated this node
    */
   record Admitted(Connection connection, KafkaPrincipal principal) {}
@@ -56,7 +57,8 @@ final class ControllerDialer {
     Connection open = network.connect(controller, TIMEOUT_NANOS);
     Clock.Timer timer = clock.schedule(TIMEOUT_NANOS, open::close);
     try {
-      return new Admitted(open, new KafkaPrincipal(KafkaPrincipal.USER_TYPE, purpose.ask(open)));
+      return new Admitted(
+          open, new KafkaPrincipal(KafkaPrincipal.USER_TYPE, purpose.sendAndAwaitAcceptance(open)));
     } catch (IOException e) {
       open.close();
       String address = controller.getHostString() + ":" + controller.getPort();

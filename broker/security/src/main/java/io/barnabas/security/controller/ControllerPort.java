@@ -225,7 +225,7 @@ public final class ControllerPort implements AutoCloseable {
   /** Reads the keys and certificates again if they have changed. For one thread at a time. */
   public void renewCertificates() {
     tls.ifPresent(TlsNetwork::reloadCertificatesIfChanged);
-    certificates.ifPresent(each -> each.renew(world.tasks()));
+    certificates.ifPresent(each -> each.reloadIfChanged(world.tasks()));
   }
 
   /** Reports when the controller listener's certificates expire. The quorum uses the same files. */

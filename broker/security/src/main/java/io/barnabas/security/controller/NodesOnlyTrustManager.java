@@ -54,6 +54,7 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
 
   /**
    * Wraps a trust manager so that it accepts only the certificates of nodes as clients.
+   *
    * @param keys this node's key store
    */
   NodesOnlyTrustManager(
@@ -178,7 +179,7 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
     return (hosts.isEmpty() ? commonNames(certificate.getSubjectX500Principal()) : hosts)
         .stream()
             .map(name -> name.toLowerCase(Locale.ROOT))
-            .anyMatch(name -> controllers.stream().anyMatch(host -> covers(name, host)));
+            .anyMatch(name -> controllers.stream().anyMatch(host -> nameMatchesHost(name, host)));
   }
 
   /**
@@ -198,7 +199,7 @@ final class NodesOnlyTrustManager extends X509ExtendedTrustManager {
     }
   }
 
-  private static boolean covers(String name, String host) {
+  private static boolean nameMatchesHost(String name, String host) {
     int dot = host.indexOf('.');
     return name.equals(host)
         || (name.startsWith("*.") && dot > 0 && name.substring(1).equals(host.substring(dot)));

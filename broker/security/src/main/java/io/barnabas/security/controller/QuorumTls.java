@@ -108,7 +108,7 @@ final class QuorumTls {
   }
 
   /** Reads the files again if they have changed. For one thread at a time; waits for the disk. */
-  void renew(TaskBoard tasks) {
+  void reloadIfChanged(TaskBoard tasks) {
     files.reloadIfChanged(tasks, stores -> newest = managers(stores));
   }
 
@@ -135,17 +135,18 @@ final class QuorumTls {
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, password);
-    return only(factory.getKeyManagers(), X509ExtendedKeyManager.class);
+    return findManager(factory.getKeyManagers(), X509ExtendedKeyManager.class);
   }
 
   private static X509ExtendedTrustManager trusted(KeyStore store) throws GeneralSecurityException {
     TrustManagerFactory factory =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);
-    return only(factory.getTrustManagers(), X509ExtendedTrustManager.class);
+    return findManager(factory.getTrustManagers(), X509ExtendedTrustManager.class);
   }
 
-  private static <M> M only(Object[] managers, Class<M> wanted) throws GeneralSecurityException {
+  private static <M> M findManager(Object[] managers, Class<M> wanted)
+      throws GeneralSecurityException {
     return Arrays.stream(managers)
         .filter(wanted::isInstance)
         .map(wanted::cast)

@@ -102,14 +102,14 @@ public final class ReverseConnections implements AutoCloseable {
         return false;
       }
       beingReplaced.add(one);
-      var _ = clock.schedule(REPLACEMENT_NANOS, () -> forget(one));
+      var _ = clock.schedule(REPLACEMENT_NANOS, () -> stopAwaitingReplacement(one));
       return true;
     } finally {
       monitor.unlock();
     }
   }
 
-  private void forget(Idle former) {
+  private void stopAwaitingReplacement(Idle former) {
     monitor.update(() -> beingReplaced.remove(former));
   }
 
@@ -120,7 +120,7 @@ public final class ReverseConnections implements AutoCloseable {
   Connection connect(InetSocketAddress broker, long timeoutNanos) throws IOException {
     long deadlineNanos = clock.nanoTime() + timeoutNanos;
     while (true) {
-      Idle taken = take(broker.getHostString(), deadlineNanos);
+      Idle taken = takeIdleConnection(broker.getHostString(), deadlineNanos);
       Connection connection = taken.connection();
       Clock.Timer timer =
           clock.schedule(Math.max(0, deadlineNanos - clock.nanoTime()), connection::close);
@@ -131,14 +131,14 @@ public final class ReverseConnections implements AutoCloseable {
       } catch (IOException e) {
         LOG.debug("An idle connection of {} has ended", broker, e);
         connection.close();
-        forget(taken);
+        stopAwaitingReplacement(taken);
       } finally {
         timer.cancel();
       }
     }
   }
 
-  private Idle take(String host, long deadlineNanos) throws NoRouteToHostException {
+  private Idle takeIdleConnection(String host, long deadlineNanos) throws NoRouteToHostException {
     monitor.lock();
     try {
       while (deadlineNanos - clock.nanoTime() > 0) {

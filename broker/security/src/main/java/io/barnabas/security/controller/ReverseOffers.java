@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ReverseOffers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReverseOffers.class);
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,6 +45,7 @@ final class ReverseOffers implements AutoCloseable {
 
   /**
    * Creates the component without opening connections.
+   *
    * @param used receives each connection that a controller begins to use; must not block
    */
   ReverseOffers(World world, Dial dial, Consumer<ControllerDialer.Admitted> used) {
@@ -59,24 +60,24 @@ final class ReverseOffers implements AutoCloseable {
    * polled, and may change.
    */
   void start(Supplier<Set<InetSocketAddress>> controllers) {
-    world.threads().startVirtual("reverse-offers", () -> follow(controllers));
+    world.threads().startVirtual("reverse-offers", () -> maintainConnections(controllers));
   }
 
-  private void follow(Supplier<Set<InetSocketAddress>> controllers) {
-    Map<InetSocketAddress, Line> lines = new HashMap<>();
+  private void maintainConnections(Supplier<Set<InetSocketAddress>> controllers) {
+    Map<InetSocketAddress, OfferLoop> lines = new HashMap<>();
     do {
       Set<InetSocketAddress> wanted = controllers.get();
       lines.values().stream()
           .filter(line -> !wanted.contains(line.controller))
-          .forEach(Line::close);
+          .forEach(OfferLoop::close);
       lines.keySet().retainAll(wanted);
-      wanted.forEach(address -> lines.computeIfAbsent(address, this::begin));
-    } while (signal.sleepUnlessClosed(LOOK_NANOS));
-    lines.values().forEach(Line::close);
+      wanted.forEach(address -> lines.computeIfAbsent(address, this::startOffering));
+    } while (signal.sleepUnlessClosed(POLL_INTERVAL_NANOS));
+    lines.values().forEach(OfferLoop::close);
   }
 
-  private Line begin(InetSocketAddress controller) {
-    Line line = new Line(controller);
+  private OfferLoop startOffering(InetSocketAddress controller) {
+    OfferLoop line = new OfferLoop(controller);
     world.threads().startVirtual("reverse-offer", line::run);
     return line;
   }
@@ -90,12 +91,12 @@ final class ReverseOffers implements AutoCloseable {
    * Keeps one idle reverse connection open to one controller, and replaces it whenever it is used
    * or closed.
    */
-  private final class Line {
+  private final class OfferLoop {
     private final InetSocketAddress controller;
     private final Signal end = new Signal(world);
     private volatile @Nullable Connection idle;
 
-    Line(InetSocketAddress controller) {
+    OfferLoop(InetSocketAddress controller) {
       this.controller = controller;
     }
 

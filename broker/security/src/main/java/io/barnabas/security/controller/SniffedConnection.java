@@ -58,17 +58,17 @@ final class SniffedConnection extends ForwardingConnection {
   /** Whether a ClientHello names HTTP/2 among its application protocols (RFC 7301). */
   private static boolean offersHttp2(ByteBuffer hello) {
     try {
-      next(hello, HELLO_START_BYTES);
+      takeBytes(hello, HELLO_START_BYTES);
       // The session id, the cipher suites and the compression methods.
-      next(hello, Byte.toUnsignedInt(hello.get()));
-      next(hello, Short.toUnsignedInt(hello.getShort()));
-      next(hello, Byte.toUnsignedInt(hello.get()));
-      ByteBuffer extensions = next(hello, Short.toUnsignedInt(hello.getShort()));
+      takeBytes(hello, Byte.toUnsignedInt(hello.get()));
+      takeBytes(hello, Short.toUnsignedInt(hello.getShort()));
+      takeBytes(hello, Byte.toUnsignedInt(hello.get()));
+      ByteBuffer extensions = takeBytes(hello, Short.toUnsignedInt(hello.getShort()));
       while (extensions.hasRemaining()) {
         short type = extensions.getShort();
-        ByteBuffer extension = next(extensions, Short.toUnsignedInt(extensions.getShort()));
+        ByteBuffer extension = takeBytes(extensions, Short.toUnsignedInt(extensions.getShort()));
         if (type == ALPN
-            && namesHttp2(next(extension, Short.toUnsignedInt(extension.getShort())))) {
+            && namesHttp2(takeBytes(extension, Short.toUnsignedInt(extension.getShort())))) {
           return true;
         }
       }
@@ -81,14 +81,14 @@ final class SniffedConnection extends ForwardingConnection {
 
   private static boolean namesHttp2(ByteBuffer names) {
     while (names.hasRemaining()) {
-      if (next(names, Byte.toUnsignedInt(names.get())).equals(H2)) {
+      if (takeBytes(names, Byte.toUnsignedInt(names.get())).equals(H2)) {
         return true;
       }
     }
     return false;
   }
 
-  private static ByteBuffer next(ByteBuffer source, int bytes) {
+  private static ByteBuffer takeBytes(ByteBuffer source, int bytes) {
     ByteBuffer part = source.slice(source.position(), bytes);
     source.position(source.position() + bytes);
     return part;
@@ -104,7 +104,7 @@ final class SniffedConnection extends ForwardingConnection {
       return stream.read(target);
     }
     int bytes = Math.min(first.remaining(), target.remaining());
-    target.put(next(first, bytes));
+    target.put(takeBytes(first, bytes));
     return bytes;
   }
 }

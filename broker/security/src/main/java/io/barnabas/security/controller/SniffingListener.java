@@ -95,10 +95,10 @@ final class SniffingListener implements Listener {
         unsorted.removeFirst().close();
       }
     });
-    world.threads().startVirtual("controller-sort", () -> look(connection, sorter));
+    world.threads().startVirtual("controller-sort", () -> sniffAndSort(connection, sorter));
   }
 
-  private void look(Connection connection, Sorter sorter) {
+  private void sniffAndSort(Connection connection, Sorter sorter) {
     Clock.Timer timer = world.clock().schedule(LIMIT_NANOS, connection::close);
     try {
       sorter.sort(SniffedConnection.of(connection)).ifPresent(this::add);

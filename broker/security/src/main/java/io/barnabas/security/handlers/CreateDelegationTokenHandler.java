@@ -43,7 +43,7 @@ final class CreateDelegationTokenHandler
   }
 
   @Override
-  void carryOut(CreateDelegationTokenRequestData request, Call call) {
+  void handleChecked(CreateDelegationTokenRequestData request, Call call) {
     KafkaPrincipal owner = owner(request, call.client());
     if (!owner.equals(call.client().principal())
         && !call.access().allows(AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString())) {
@@ -104,7 +104,7 @@ final class CreateDelegationTokenHandler
   /** A response with the owner and the requester, and without a token. */
   private static CreateDelegationTokenResponseData toResponse(
       CreateDelegationTokenRequestData request, Call call, Errors error) {
-    long time = time(error);
+    long time = errorTimestamp(error);
     return CreateDelegationTokenResponse.prepareResponse(
             call.version(),
             0,

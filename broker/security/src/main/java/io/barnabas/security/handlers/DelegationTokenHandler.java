@@ -45,7 +45,7 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
   public final void handle(Q request, Call call) {
     Errors error = check(call.client());
     if (error == Errors.NONE) {
-      carryOut(request, call);
+      handleChecked(request, call);
     } else {
       call.respond(refusal(request, call, error));
     }
@@ -72,7 +72,7 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
   }
 
   /** Whether the request names a token by bytes that cannot be an HMAC. */
-  boolean namesNoToken(Q request) {
+  boolean hasMalformedHmac(Q request) {
     return false;
   }
 
@@ -81,7 +81,7 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
    *
    * @param command gets the token's id
    */
-  final CompletableFuture<Long> alter(
+  final CompletableFuture<Long> submitForToken(
       Controller controller,
       MetadataWriter writer,
       byte[] hmac,
@@ -95,7 +95,7 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
   }
 
   /** Responds to a request that has passed {@link #check}. */
-  abstract void carryOut(Q request, Call call);
+  abstract void handleChecked(Q request, Call call);
 
   abstract ApiMessage refusal(Q request, Call call, Errors error);
 
@@ -109,7 +109,7 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
    * Returns the value for the timestamp fields of an error response: -1 for errors that Kafka's
    * brokers raise, and 0 for those of its controllers.
    */
-  static long time(Errors error) {
+  static long errorTimestamp(Errors error) {
     return switch (error) {
       case DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
           DELEGATION_TOKEN_AUTHORIZATION_FAILED,

@@ -30,6 +30,7 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
 
   /**
    * Creates the interceptor for one token API.
+   *
    * @param next the handler itself, or one that forwards its requests to the active controller
    */
   DelegationTokenInterceptor(
@@ -77,11 +78,11 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
     if (error != Errors.NONE) {
       return error;
     }
-    if (!CreateDelegationToken.isPossible(images.get())) {
+    if (!CreateDelegationToken.isSupportedByCluster(images.get())) {
       // Below the level of tokens, the active controller may be of a release that knows none.
       return Errors.UNSUPPORTED_VERSION;
     }
-    return handler.namesNoToken(request) ? Errors.DELEGATION_TOKEN_NOT_FOUND : Errors.NONE;
+    return handler.hasMalformedHmac(request) ? Errors.DELEGATION_TOKEN_NOT_FOUND : Errors.NONE;
   }
 
   /** Whether a client has authenticated, or has shown a certificate. */

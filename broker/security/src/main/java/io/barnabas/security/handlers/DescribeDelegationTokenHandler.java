@@ -43,8 +43,8 @@ final class DescribeDelegationTokenHandler
   }
 
   @Override
-  void carryOut(DescribeDelegationTokenRequestData request, Call call) {
-    Predicate<DelegationTokenImage> isWanted = wanted(request);
+  void handleChecked(DescribeDelegationTokenRequestData request, Call call) {
+    Predicate<DelegationTokenImage> isWanted = ownerFilter(request);
     String client = call.client().principal().getName();
     Access access = call.access();
     List<DelegationToken> shown = new ArrayList<>();
@@ -54,8 +54,8 @@ final class DescribeDelegationTokenHandler
         .delegationTokens()
         .forEach((id, token) -> {
           if (isWanted.test(token)
-              && (token.users().anyMatch(client::equals) || shows(access, id, token))) {
-            shown.add(described(id, token));
+              && (token.users().anyMatch(client::equals) || mayDescribeToken(access, id, token))) {
+            shown.add(toKafkaToken(id, token));
           }
         });
     call.respond(new DescribeDelegationTokenResponse(call.version(), 0, Errors.NONE, shown).data());
@@ -65,7 +65,7 @@ final class DescribeDelegationTokenHandler
    * Returns a filter for the tokens that the request asks for. As in Kafka, a requested owner also
    * matches a token's requester and renewers.
    */
-  private static Predicate<DelegationTokenImage> wanted(
+  private static Predicate<DelegationTokenImage> ownerFilter(
       DescribeDelegationTokenRequestData request) {
     if (request.owners() == null) {
       return _ -> true;
@@ -78,13 +78,13 @@ final class DescribeDelegationTokenHandler
     return token -> token.users().anyMatch(users::contains);
   }
 
-  private static boolean shows(Access access, String id, DelegationTokenImage token) {
+  private static boolean mayDescribeToken(Access access, String id, DelegationTokenImage token) {
     return access.allowsInListing(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, id)
         || access.allowsInListing(
             AclOperation.DESCRIBE_TOKENS, ResourceType.USER, user(token.owner()).toString());
   }
 
-  private DelegationToken described(String id, DelegationTokenImage token) {
+  private DelegationToken toKafkaToken(String id, DelegationTokenImage token) {
     return new DelegationToken(
         new TokenInformation(
             id,

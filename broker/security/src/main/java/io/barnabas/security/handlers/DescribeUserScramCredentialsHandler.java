@@ -41,7 +41,7 @@ final class DescribeUserScramCredentialsHandler
 
   @Override
   public void handle(DescribeUserScramCredentialsRequestData request, Call call) {
-    Map<String, List<CredentialInfo>> known = known(images.get());
+    Map<String, List<CredentialInfo>> known = credentialsByUser(images.get());
     List<UserName> asked = request.users();
     Collection<String> users = known.keySet();
     Set<String> repeated = new HashSet<>();
@@ -95,7 +95,7 @@ final class DescribeUserScramCredentialsHandler
     }
   }
 
-  private static Map<String, List<CredentialInfo>> known(ClusterImage image) {
+  private static Map<String, List<CredentialInfo>> credentialsByUser(ClusterImage image) {
     Map<String, List<CredentialInfo>> known = new TreeMap<>();
     image
         .security()

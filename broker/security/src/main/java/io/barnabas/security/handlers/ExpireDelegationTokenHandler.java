@@ -38,7 +38,7 @@ final class ExpireDelegationTokenHandler
   }
 
   @Override
-  boolean namesNoToken(ExpireDelegationTokenRequestData request) {
+  boolean hasMalformedHmac(ExpireDelegationTokenRequestData request) {
     return request.hmac().length != DelegationTokens.HMAC_BYTES;
   }
 
@@ -49,13 +49,13 @@ final class ExpireDelegationTokenHandler
   }
 
   @Override
-  void carryOut(ExpireDelegationTokenRequestData request, Call call) {
+  void handleChecked(ExpireDelegationTokenRequestData request, Call call) {
     String user = call.client().principal().getName();
     boolean isOperator = isOperatorTool(call) && call.access().allowsOnCluster(AclOperation.ALTER);
     long periodMs = request.expiryTimePeriodMs();
     Futures.respond(
         call,
-        alter(
+        submitForToken(
             controller,
             writer,
             request.hmac(),
@@ -68,7 +68,7 @@ final class ExpireDelegationTokenHandler
   ApiMessage refusal(ExpireDelegationTokenRequestData request, Call call, Errors error) {
     return new ExpireDelegationTokenResponseData()
         .setErrorCode(error.code())
-        .setExpiryTimestampMs(time(error));
+        .setExpiryTimestampMs(errorTimestamp(error));
   }
 
   @Override

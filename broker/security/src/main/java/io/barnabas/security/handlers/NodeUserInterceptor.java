@@ -34,7 +34,7 @@ final class NodeUserInterceptor extends Handler<AlterUserScramCredentialsRequest
   public void handle(AlterUserScramCredentialsRequestData request, Call call) {
     Optional<String> needed =
         request.deletions().stream()
-            .filter(this::isOfNode)
+            .filter(this::deletesNodeCredential)
             .map(ScramCredentialDeletion::name)
             .findFirst();
     if (needed.isEmpty() || ExpireDelegationTokenHandler.isOperatorTool(call)) {
@@ -49,7 +49,7 @@ final class NodeUserInterceptor extends Handler<AlterUserScramCredentialsRequest
         others, new InterceptedCall(call, response -> call.respond(withRefusal(response, user))));
   }
 
-  private boolean isOfNode(ScramCredentialDeletion deletion) {
+  private boolean deletesNodeCredential(ScramCredentialDeletion deletion) {
     String mechanism = ScramMechanism.fromType(deletion.mechanism()).mechanismName();
     return settings
         .nodesUser()

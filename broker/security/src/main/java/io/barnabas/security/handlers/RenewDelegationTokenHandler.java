@@ -20,6 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles RenewDelegationToken, which extends a token's expiry time.
+ *
  * <p>Versions 1 and 2: 2 has compact encoding.
  */
 final class RenewDelegationTokenHandler
@@ -35,17 +36,17 @@ final class RenewDelegationTokenHandler
   }
 
   @Override
-  boolean namesNoToken(RenewDelegationTokenRequestData request) {
+  boolean hasMalformedHmac(RenewDelegationTokenRequestData request) {
     return request.hmac().length != DelegationTokens.HMAC_BYTES;
   }
 
   @Override
-  void carryOut(RenewDelegationTokenRequestData request, Call call) {
+  void handleChecked(RenewDelegationTokenRequestData request, Call call) {
     String user = call.client().principal().getName();
     long periodMs = tokens().settings().periodMs(request.renewPeriodMs());
     Futures.respond(
         call,
-        alter(
+        submitForToken(
             controller, writer, request.hmac(), id -> new RenewDelegationToken(id, user, periodMs)),
         expiryMs -> new RenewDelegationTokenResponseData().setExpiryTimestampMs(expiryMs),
         error -> refusal(request, call, error));
@@ -55,7 +56,7 @@ final class RenewDelegationTokenHandler
   ApiMessage refusal(RenewDelegationTokenRequestData request, Call call, Errors error) {
     return new RenewDelegationTokenResponseData()
         .setErrorCode(error.code())
-        .setExpiryTimestampMs(time(error));
+        .setExpiryTimestampMs(errorTimestamp(error));
   }
 
   @Override

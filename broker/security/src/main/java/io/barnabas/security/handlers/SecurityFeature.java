@@ -47,15 +47,18 @@ public record SecurityFeature(
         Route.forwarded(new AlterUserScramCredentialsHandler(writer))
             .audited(auditor)
             .onArrival(next -> new NodeUserInterceptor(SecuritySettings.of(settings), next)),
-        gated(new DescribeDelegationTokenHandler(controller::image, tokens), Route.Scope.LOCAL),
-        gated(
+        interceptedTokenRoute(
+            new DescribeDelegationTokenHandler(controller::image, tokens), Route.Scope.LOCAL),
+        interceptedTokenRoute(
             new CreateDelegationTokenHandler(writer, world.randomness(), tokens),
             Route.Scope.FORWARDED),
-        gated(new RenewDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED),
-        gated(new ExpireDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED));
+        interceptedTokenRoute(
+            new RenewDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED),
+        interceptedTokenRoute(
+            new ExpireDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED));
   }
 
-  private <Q extends ApiMessage> Route<Q> gated(
+  private <Q extends ApiMessage> Route<Q> interceptedTokenRoute(
       DelegationTokenHandler<Q> handler, Route.Scope scope) {
     return Route.of(handler, scope)
         .onArrival(next ->

@@ -29,7 +29,7 @@ final class UnenforcedSecurity {
    * been logged yet.
    */
   void accept(ClusterImage image) {
-    Set<String> found = in(image.security(), settings);
+    Set<String> found = findUnenforced(image.security(), settings);
     found.removeAll(known);
     known.addAll(found);
     if (!found.isEmpty()) {
@@ -40,7 +40,7 @@ final class UnenforcedSecurity {
   }
 
   /** The kinds that the cluster has and this node does not enforce. */
-  static Set<String> in(SecurityImage security, NodeSettings settings) {
+  static Set<String> findUnenforced(SecurityImage security, NodeSettings settings) {
     Set<String> kinds = new LinkedHashSet<>();
     if (!security.acls().isEmpty() && !SecuritySettings.of(settings).enforcesAcls()) {
       kinds.add("ACLs, which authorizer.class.name would switch on");
@@ -54,13 +54,13 @@ final class UnenforcedSecurity {
     // A node that is only a controller stores them for the brokers.
     if (settings.cluster().isBroker()
         && !security.scramCredentials().isEmpty()
-        && !takesScram(settings)) {
+        && !hasScramListener(settings)) {
       kinds.add("SCRAM credentials");
     }
     return kinds;
   }
 
-  private static boolean takesScram(NodeSettings settings) {
+  private static boolean hasScramListener(NodeSettings settings) {
     return SecuritySettings.of(settings)
         .mechanisms()
         .anyMatch(mechanism -> mechanism.name().startsWith("SCRAM"));

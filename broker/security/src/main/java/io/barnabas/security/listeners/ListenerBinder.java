@@ -41,7 +41,7 @@ public final class ListenerBinder {
     List<ListenerBinding> ofControllers =
         networks.port().isPresent()
             ? networks.port().get().bindings(controllerAddress(settings), credentials)
-            : ofStandaloneNode(world, networks, credentials);
+            : standaloneControllerBindings(world, networks, credentials);
     List<ListenerBinding> bindings = new ArrayList<>();
     for (ListenerAddress listener : settings.listeners()) {
       bindings.add(
@@ -64,7 +64,7 @@ public final class ListenerBinder {
    * Returns the binding of a standalone node's controller listener. Returns none and logs a warning
    * if the address cannot be bound, because a standalone node can run without that listener.
    */
-  private static List<ListenerBinding> ofStandaloneNode(
+  private static List<ListenerBinding> standaloneControllerBindings(
       World world, ListenerNetworks networks, ScramCredentials credentials) {
     if (networks.standalone().isEmpty()) {
       return List.of();
@@ -112,7 +112,7 @@ public final class ListenerBinder {
    */
   public static List<Endpoint> endpoints(
       NodeSettings settings, ListenerNetworks networks, List<InetSocketAddress> bound) {
-    List<Endpoint> all = new ArrayList<>(ofListeners(settings, bound));
+    List<Endpoint> all = new ArrayList<>(advertisedEndpoints(settings, bound));
     ClusterSettings cluster = settings.cluster();
     if (networks.port().isPresent() && cluster.isController()) {
       ListenerAddress told = cluster.quorumAddress().orElseThrow();
@@ -126,7 +126,8 @@ public final class ListenerBinder {
     return all;
   }
 
-  private static List<Endpoint> ofListeners(NodeSettings settings, List<InetSocketAddress> bound) {
+  private static List<Endpoint> advertisedEndpoints(
+      NodeSettings settings, List<InetSocketAddress> bound) {
     Map<String, Integer> ports = new HashMap<>();
     for (int i = 0; i < bound.size(); i++) {
       ports.put(settings.listeners().get(i).name(), bound.get(i).getPort());

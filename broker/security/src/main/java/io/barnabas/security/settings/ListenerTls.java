@@ -32,7 +32,7 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
  * @param byListener of each such listener but the controller listener
  */
 record ListenerTls(Map<String, TlsSettings> byListener) {
-  private static final List<String> SPOKEN = List.of("TLSv1.2", "TLSv1.3");
+  private static final List<String> SUPPORTED_VERSIONS = List.of("TLSv1.2", "TLSv1.3");
   private static final Validator STORE_TYPES =
       CaseInsensitiveValidString.in("JKS", "JCEKS", "PKCS12", "PEM");
   private static final Declarations.Builder DECLARE = new Declarations.Builder(Scope.LISTENER);
@@ -175,7 +175,7 @@ record ListenerTls(Map<String, TlsSettings> byListener) {
 
   private static Map<String, Object> configs(Values values) throws SettingsException {
     Map<String, Object> configs = values.asConfigs(ALL);
-    configs.put("ssl.protocol", SPOKEN.getLast());
+    configs.put("ssl.protocol", SUPPORTED_VERSIONS.getLast());
     configs.put(VERSIONS.name(), versions(values));
     for (Setting<String> type : List.of(KEY_STORE_TYPE, TRUST_STORE_TYPE)) {
       configs.put(type.name(), values.get(type).toUpperCase(Locale.ROOT));
@@ -204,7 +204,9 @@ record ListenerTls(Map<String, TlsSettings> byListener) {
   private static List<String> versions(Values values) throws SettingsException {
     List<String> given = values.get(VERSIONS);
     List<String> versions =
-        given.isEmpty() ? SPOKEN : SPOKEN.stream().filter(given::contains).toList();
+        given.isEmpty()
+            ? SUPPORTED_VERSIONS
+            : SUPPORTED_VERSIONS.stream().filter(given::contains).toList();
     if (versions.isEmpty()) {
       throw new SettingsException(
           "The setting %s must name TLSv1.2 or TLSv1.3.".formatted(VERSIONS));
@@ -218,7 +220,7 @@ record ListenerTls(Map<String, TlsSettings> byListener) {
    */
   static boolean suitsGrpc(Values all, String listener) throws SettingsException {
     Values values = all.forListener(listener);
-    return versions(values).contains(SPOKEN.getFirst())
+    return versions(values).contains(SUPPORTED_VERSIONS.getFirst())
         && values.get(CIPHER_SUITES).isEmpty()
         && values.text(HOST_CHECK).isPresent();
   }

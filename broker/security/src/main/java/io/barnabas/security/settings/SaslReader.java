@@ -74,7 +74,7 @@ final class SaslReader {
    * this listener.
    */
   SaslSettings forClients(boolean isInterBroker) throws SettingsException {
-    List<String> enabled = enabled();
+    List<String> enabled = enabledMechanisms();
     boolean needsPlain =
         enabled.stream().allMatch(PLAIN::equals)
             || (isInterBroker && nodesMechanism().equals(PLAIN));
@@ -119,7 +119,7 @@ final class SaslReader {
   /** The user as which this node authenticates at the inter-broker listener of other nodes. */
   SaslUser nodesUser() throws SettingsException {
     String mechanism = nodesMechanism();
-    if (mechanism.equals(OAUTHBEARER) || !enabled().contains(mechanism)) {
+    if (mechanism.equals(OAUTHBEARER) || !enabledMechanisms().contains(mechanism)) {
       throw new SettingsException(
           ("Nodes authenticate at the listener %s: set %s to PLAIN or SCRAM, as one of its %s,"
                   + " which is not %s.")
@@ -152,7 +152,7 @@ final class SaslReader {
    * Returns the mechanisms in sasl.enabled.mechanisms, without names of security protocols. Kafka
    * tolerates those in the list, where they have no effect.
    */
-  private List<String> enabled() {
+  private List<String> enabledMechanisms() {
     List<String> named = values.get(MECHANISMS);
     List<String> mechanisms = named.stream().filter(name -> !isProtocol(name)).toList();
     return mechanisms.isEmpty() ? named : mechanisms;

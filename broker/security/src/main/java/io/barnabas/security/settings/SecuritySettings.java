@@ -71,7 +71,7 @@ public final class SecuritySettings {
   }
 
   /** Whether a password or a token alone authenticates at one of the node's listeners. */
-  public boolean takesLogins(String listener) {
+  public boolean acceptsLoginWithoutCertificate(String listener) {
     return sasl(listener).isPresent() && !clientAuth(listener).equals("required");
   }
 
@@ -147,8 +147,9 @@ public final class SecuritySettings {
   /**
    * Returns a standalone node's controller listener, or empty if the node has a quorum or no such
    * listener.
+   *
    * @throws SettingsException if the listener's keys or credentials are incomplete. The node starts
-   * anyway, because it does not need this listener.
+   *     anyway, because it does not need this listener.
    */
   public Optional<StandaloneControllerListener> standaloneControllerListener()
       throws SettingsException {

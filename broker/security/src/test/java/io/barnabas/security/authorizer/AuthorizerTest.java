@@ -143,14 +143,14 @@ class AuthorizerTest {
   @Test
   void producersNeedOneTopicThatTheyMayWriteTo() {
     AclBinding all = rule(PREFIXED, "a", "User:alice", WRITE, ALLOW);
-    assertThat(STRICT.allowsSome(with(all), ALICE, WRITE, TOPIC)).isTrue();
-    assertThat(STRICT.allowsSome(with(all), ALICE, READ, TOPIC)).isFalse();
+    assertThat(STRICT.allowsOnAnyResource(with(all), ALICE, WRITE, TOPIC)).isTrue();
+    assertThat(STRICT.allowsOnAnyResource(with(all), ALICE, READ, TOPIC)).isFalse();
     assertThat(
-            STRICT.allowsSome(
+            STRICT.allowsOnAnyResource(
                 with(all, rule(PREFIXED, "a", "User:*", ALL, DENY)), ALICE, WRITE, TOPIC))
         .isFalse();
     assertThat(
-            STRICT.allowsSome(
+            STRICT.allowsOnAnyResource(
                 with(all, rule(LITERAL, "*", "User:*", WRITE, DENY)), ALICE, WRITE, TOPIC))
         .isFalse();
   }

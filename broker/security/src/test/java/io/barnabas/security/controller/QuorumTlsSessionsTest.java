@@ -114,7 +114,7 @@ class QuorumTlsSessionsTest {
     QuorumTlsTest.replace(
         Path.of(Objects.requireNonNull(ofNode.get(TRUSTED))),
         Files.readString(Path.of(Objects.requireNonNull(ofPeer.get(TRUSTED)))));
-    tls.renew(new TaskBoard(() -> 0));
+    tls.reloadIfChanged(new TaskBoard(() -> 0));
   }
 
   /** Whether the node begins HTTP/2 after the handshake. Closes the connection. */

@@ -36,13 +36,13 @@ class QuorumTlsTest {
     RatisTls.Managers managers = (RatisTls.Managers) tls.forRatis();
 
     replace(file(settings, KEYS), "no key");
-    tls.renew(new TaskBoard(() -> 0));
+    tls.reloadIfChanged(new TaskBoard(() -> 0));
     assertShowsAndTrusts(managers, "CN=old");
 
     Map<String, String> renewed = certificates.inPemFiles("renewed", "renewed");
     copy(renewed, settings, KEYS);
     copy(renewed, settings, TRUSTED);
-    tls.renew(new TaskBoard(() -> 0));
+    tls.reloadIfChanged(new TaskBoard(() -> 0));
     assertShowsAndTrusts(managers, "CN=renewed");
   }
 

@@ -29,9 +29,9 @@ class UnenforcedSecurityTest {
     MetadataRecord ofName =
         new MetadataRecord.QuotaChanged(
             new ClientQuotaEntity(Map.of("ip", "example.org")), rate, Optional.of(1.0));
-    assertThat(UnenforcedSecurity.in(SecurityImage.EMPTY, settings)).isEmpty();
+    assertThat(UnenforcedSecurity.findUnenforced(SecurityImage.EMPTY, settings)).isEmpty();
     assertThat(
-            UnenforcedSecurity.in(
+            UnenforcedSecurity.findUnenforced(
                 ClusterImage.empty("cluster").apply(List.of(kept, ofAddress, ofName)).security(),
                 settings))
         .containsExactly(

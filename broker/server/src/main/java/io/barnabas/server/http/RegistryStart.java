@@ -39,7 +39,7 @@ public final class RegistryStart {
     List<String> withLogins =
         settings.listeners().stream()
             .map(ListenerAddress::name)
-            .filter(rules::takesLogins)
+            .filter(rules::acceptsLoginWithoutCertificate)
             .toList();
     boolean needsTls =
         address.name().equals("HTTP")

@@ -86,7 +86,9 @@ class AuditedApisTest {
     String others = String.join(" ", READING, ROUTINE, CHANGING_ON_THE_SIDE).replace(' ', '|');
     run(cluster -> {
       cluster.await(
-          "tokens work", 60_000, () -> CreateDelegationToken.isPossible(cluster.newest()));
+          "tokens work",
+          60_000,
+          () -> CreateDelegationToken.isSupportedByCluster(cluster.newest()));
       try (TestClient admin = cluster.peer(cluster.other())) {
         var _ = Requests.createTopicOn(admin, "t", List.of(cluster.other()));
         for (ApiMessage request : ChangingRequests.all()) {

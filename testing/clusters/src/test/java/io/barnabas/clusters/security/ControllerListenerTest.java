@@ -395,7 +395,7 @@ class ControllerListenerTest {
 
   private String handOver(Network network) throws IOException {
     try (Connection open = connect(network, 1)) {
-      return AS_NODE.ask(open);
+      return AS_NODE.sendAndAwaitAcceptance(open);
     }
   }
 

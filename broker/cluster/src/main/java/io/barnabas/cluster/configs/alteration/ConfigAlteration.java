@@ -44,16 +44,17 @@ final class ConfigAlteration {
   private final boolean validateOnly;
 
   /** True for AlterConfigs, which deletes every setting that the request does not set. */
-  private final boolean anew;
+  private final boolean replacesAll;
 
   private final ConfigTargets targets;
   private final List<MetadataRecord> records = new ArrayList<>();
 
-  ConfigAlteration(List<Change> wanted, boolean validateOnly, boolean anew, ConfigTargets targets) {
+  ConfigAlteration(
+      List<Change> wanted, boolean validateOnly, boolean replacesAll, ConfigTargets targets) {
     image = targets.image();
     this.wanted = wanted;
     this.validateOnly = validateOnly;
-    this.anew = anew;
+    this.replacesAll = replacesAll;
     this.targets = targets;
   }
 
@@ -94,11 +95,11 @@ final class ConfigAlteration {
     ConfigTarget target = targets.find(change.resource());
     Map<String, String> before =
         RemoteSegmentsTopic.withoutHiddenSettings(image.configsOf(change.resource()));
-    Map<String, String> after = new TreeMap<>(anew ? Map.of() : before);
+    Map<String, String> after = new TreeMap<>(replacesAll ? Map.of() : before);
     for (Op op : change.ops()) {
       apply(op, target, after);
     }
-    target.validate(after, changed(before, after));
+    target.validate(after, changedNames(before, after));
     ShareGroupSettings.checkLevel(image, after);
     ShareGroupSettings.checkChange(before, after);
     if (change.resource().type() == ConfigResource.Type.TOPIC) {
@@ -109,7 +110,7 @@ final class ConfigAlteration {
       ReleaseLevels.removeSettingsAboveLevel(image, after);
     }
     List<MetadataRecord> changes = new ArrayList<>();
-    for (String name : changed(before, after)) {
+    for (String name : changedNames(before, after)) {
       changes.add(
           new MetadataRecord.ConfigChanged(
               change.resource(), name, Optional.ofNullable(after.get(name))));
@@ -117,7 +118,7 @@ final class ConfigAlteration {
     return changes;
   }
 
-  private static Set<String> changed(Map<String, String> before, Map<String, String> after) {
+  private static Set<String> changedNames(Map<String, String> before, Map<String, String> after) {
     Set<String> names = new TreeSet<>(before.keySet());
     names.addAll(after.keySet());
     names.removeIf(
@@ -160,21 +161,22 @@ final class ConfigAlteration {
     String value = op.value().orElse("");
     switch (typeOf(op)) {
       case DELETE -> values.remove(name);
-      case SET -> values.put(name, target.plain(name, value));
+      case SET -> values.put(name, target.canonicalValue(name, value));
       case APPEND -> {
-        Set<String> elements = elements(op, target, values);
+        Set<String> elements = currentListElements(op, target, values);
         elements.addAll(split(value));
         values.put(name, String.join(",", elements));
       }
       case SUBTRACT -> {
-        Set<String> elements = elements(op, target, values);
+        Set<String> elements = currentListElements(op, target, values);
         elements.removeAll(split(value));
         values.put(name, String.join(",", elements));
       }
     }
   }
 
-  private static Set<String> elements(Op op, ConfigTarget target, Map<String, String> values) {
+  private static Set<String> currentListElements(
+      Op op, ConfigTarget target, Map<String, String> values) {
     if (!target.isList(op.name())) {
       throw new InvalidConfigurationException(
           "Can't %s to key %s because its type is not LIST.".formatted(typeOf(op), op.name()));

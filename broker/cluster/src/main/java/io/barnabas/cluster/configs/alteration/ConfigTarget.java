@@ -28,10 +28,11 @@ interface ConfigTarget {
    * Returns the value in the canonical form in which it is stored. An invalid value is returned
    * unchanged.
    */
-  String plain(String name, String value);
+  String canonicalValue(String name, String value);
 
   /**
    * Validates the settings that the resource would have after a change.
+   *
    * @param own all of the resource's own settings after the change
    * @param changed the names of the added, changed and removed settings
    * @throws org.apache.kafka.common.errors.ApiException if the settings are invalid

@@ -24,6 +24,7 @@ import org.apache.kafka.common.internals.Topic;
 
 /**
  * Looks up the validation rules for a resource's settings, as of one metadata image.
+ *
  * @param topicDefaults the values that apply where a topic has none of its own
  * @param brokerSettings the settings that can be changed while brokers run
  */
@@ -39,13 +40,14 @@ record ConfigTargets(
    * The settings that can be changed only for all brokers at once, because any controller, or any
    * broker that coordinates a group, may have to apply them.
    */
-  private static final List<String> ALIKE =
+  private static final List<String> CLUSTER_WIDE_ONLY =
       List.of(Elections.UNCLEAN, "group.consumer.assignment.interval.ms");
 
   /**
    * Returns the validation rules for the resource's settings.
+   *
    * @throws org.apache.kafka.common.errors.ApiException if the resource does not exist, or its type
-   * has no changeable settings
+   *     has no changeable settings
    */
   ConfigTarget find(ConfigResource resource) {
     String name = resource.name();
@@ -105,7 +107,7 @@ record ConfigTargets(
     }
 
     @Override
-    public String plain(String name, String value) {
+    public String canonicalValue(String name, String value) {
       return TopicSettings.canonicalValue(name, value);
     }
 
@@ -122,9 +124,11 @@ record ConfigTargets(
 
   /**
    * The rules for dynamic broker settings.
-   * @param isOne true for the settings of a single broker, false for the cluster-wide defaults
+   *
+   * @param isSingleBroker true for the settings of a single broker, false for the cluster-wide
+   *     defaults
    */
-  private record OfBroker(BrokerSettings settings, boolean isOne) implements ConfigTarget {
+  private record OfBroker(BrokerSettings settings, boolean isSingleBroker) implements ConfigTarget {
     private ConfigDef definitions() {
       return settings.changeable();
     }
@@ -136,7 +140,7 @@ record ConfigTargets(
     }
 
     @Override
-    public String plain(String name, String value) {
+    public String canonicalValue(String name, String value) {
       return CanonicalValue.of(definitions(), name, settings.nearest().apply(name, value));
     }
 
@@ -158,23 +162,25 @@ record ConfigTargets(
         throw new InvalidRequestException(settings.refusal(others));
       }
       // The ELR depends on min.insync.replicas, so all brokers must have the same value.
-      if (isOne && changed.contains(MIN_INSYNC_REPLICAS) && own.containsKey(MIN_INSYNC_REPLICAS)) {
+      if (isSingleBroker
+          && changed.contains(MIN_INSYNC_REPLICAS)
+          && own.containsKey(MIN_INSYNC_REPLICAS)) {
         throw new InvalidConfigurationException(
             "Broker-level min.insync.replicas cannot be altered while ELR is enabled.");
       }
-      for (String name : ALIKE) {
-        if (isOne && own.containsKey(name)) {
+      for (String name : CLUSTER_WIDE_ONLY) {
+        if (isSingleBroker && own.containsKey(name)) {
           throw new InvalidConfigurationException(
               "%s is a cluster-wide setting: alter it for all brokers".formatted(name));
         }
       }
-      if (!isOne
+      if (!isSingleBroker
           && changed.contains(MIN_INSYNC_REPLICAS)
           && !own.containsKey(MIN_INSYNC_REPLICAS)) {
         throw new InvalidConfigurationException(
             "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.");
       }
-      changed.forEach(name -> checkElements(name, own.getOrDefault(name, "")));
+      changed.forEach(name -> checkNoDuplicateElements(name, own.getOrDefault(name, "")));
       try {
         definitions().parse(own);
       } catch (ConfigException e) {
@@ -186,7 +192,7 @@ record ConfigTargets(
      * Refuses a broker's list setting that contains an element twice, as Kafka does. A topic's list
      * may contain duplicates.
      */
-    private void checkElements(String name, String list) {
+    private void checkNoDuplicateElements(String name, String list) {
       List<String> elements = Arrays.stream(list.split(",", -1)).map(String::trim).toList();
       if (isList(name) && elements.stream().distinct().count() < elements.size()) {
         throw new InvalidRequestException(
@@ -202,7 +208,7 @@ record ConfigTargets(
   private record OfGroup(GroupBounds bounds) implements ConfigTarget {
 
     @Override
-    public String plain(String name, String value) {
+    public String canonicalValue(String name, String value) {
       return GroupSettings.canonicalValue(name, value);
     }
 
@@ -215,7 +221,7 @@ record ConfigTargets(
   private record OfClientMetrics() implements ConfigTarget {
 
     @Override
-    public String plain(String name, String value) {
+    public String canonicalValue(String name, String value) {
       return ClientMetricsSettings.canonicalValue(name, value);
     }
 
