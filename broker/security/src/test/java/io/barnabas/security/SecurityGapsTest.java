@@ -52,7 +52,7 @@ class SecurityGapsTest {
   }
 
   @Test
-  void certificatesOfUsersAreNoneOfNodes() throws SettingsException {
+  void aQuorumThatAdmitsUsersCertificatesIsAGap() throws SettingsException {
     assertThat(gaps("", "SSL")).isEmpty();
     String[] taken = {"controller.quorum.nodes.only", "false", "node.id", "1"};
     assertThat(gaps("", "SSL", taken)).hasSize(1);

@@ -102,7 +102,7 @@ class LoggerLevelsHandlerTest {
   }
 
   @Test
-  void levelsThatCannotBe() {
+  void invalidLevelChangesAreRefused() {
     Optional<LoggerLevels> levels = Optional.of(new Levels(new TreeMap<>(Map.of("root", "INFO"))));
     ConfigResource.Type loggers = ConfigResource.Type.BROKER_LOGGER;
     run(node -> {

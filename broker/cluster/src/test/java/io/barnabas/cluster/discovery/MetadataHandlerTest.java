@@ -102,7 +102,7 @@ class MetadataHandlerTest {
   }
 
   @Test
-  void clientsOfTheFirstVersionHearOfNoBrokerWithoutAnAddress() {
+  void versionZeroOmitsBrokersWithoutAnAddress() {
     run(node -> {
       createOn(node, List.of(2, 1));
       assertThat(ask(node, 0).replicaNodes()).containsExactly(2);

@@ -82,7 +82,7 @@ class ElectionHandlersTest {
   }
 
   @Test
-  void theLeaderLearnsWhatItsPartitionIsLike() {
+  void alterPartitionReturnsThePartitionState() {
     run((node, topic) -> {
       AlterPartitionRequestData request = alteration(node, topic);
       AlterPartitionResponseData response = alter(node, request);

@@ -145,7 +145,7 @@ class ControlHandlersTest {
   }
 
   @Test
-  void onlyWhatChangesSomethingWaitsForTheNodeAndNotForEver() {
+  void onlyRealChangesWaitForTheNodeAndTheyTimeOut() {
     run(node -> {
       assertThat(only(create(node, true))).isEqualTo(Errors.NONE);
       assertThat(delete(node, "t")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);

@@ -100,7 +100,7 @@ class AclAdmissionTest {
   }
 
   @Test
-  void aClusterThatHasKeptRulesForLongLocksNobodyOut() throws Exception {
+  void aClusterThatHasLongStoredAclsLocksNoClientOut() throws Exception {
     image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
     AclAdmission admission = admission(Map.of());
     assertThat(

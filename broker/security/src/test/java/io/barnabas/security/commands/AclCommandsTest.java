@@ -96,7 +96,7 @@ class AclCommandsTest {
   }
 
   @Test
-  void whatIsThereAlreadyIsThereOnce() {
+  void aDuplicateAclIsStoredOnce() {
     AclBinding one = onTopic("x", PatternType.LITERAL);
     ClusterImage image = empty.apply(create(empty, one, one).records());
     assertThat(image.security().acls()).hasSize(1);

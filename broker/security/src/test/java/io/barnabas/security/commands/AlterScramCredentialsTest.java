@@ -57,7 +57,7 @@ class AlterScramCredentialsTest {
   }
 
   @Test
-  void whatCannotBe() {
+  void invalidCredentialsAreRefused() {
     Errors unacceptable = Errors.UNACCEPTABLE_CREDENTIAL;
     Errors mechanism = Errors.UNSUPPORTED_SASL_MECHANISM;
     List<Upsertion> none = List.of();
@@ -94,7 +94,7 @@ class AlterScramCredentialsTest {
   }
 
   @Test
-  void eachUserIsForItself() {
+  void eachUserIsDecidedSeparately() {
     Decision<List<UserResult>> decision =
         decide(List.of(upsertion("v", 2, 4096), upsertion("w", 1, 1)), List.of(user("u", 1)));
     assertThat(decision.response())

@@ -120,7 +120,7 @@ class NodesOnlyTrustManagerTest {
   }
 
   @Test
-  void elsewhereItIsWhenAsked() {
+  void withoutAclsAUsersCertificateIsRefusedOnlyIfNodesOnlyIsSet() {
     assertTaken(Map.of());
     assertRefused(Map.of("controller.quorum.nodes.only", "true"));
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class UnenforcedSecurityTest {
   @Test
-  void onlyWhatIsThereIsNamed() throws SettingsException {
+  void onlyStoredAndUnenforcedKindsAreReported() throws SettingsException {
     NodeSettings settings = SettingCatalog.of(SecuritySettings.ALL).parse(Map.of());
     ClientQuotaEntity user = new ClientQuotaEntity(Map.of("user", "a"));
     MetadataRecord kept =

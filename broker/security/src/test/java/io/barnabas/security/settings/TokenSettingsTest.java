@@ -45,7 +45,7 @@ class TokenSettingsTest {
   }
 
   @Test
-  void theyAreThoseOfKafkaForAllListenersOrOne() throws SettingsException {
+  void kafkasSettingsApplyToAllListenersOrToOne() throws SettingsException {
     TokenSettings tokens = read().tokens().orElseThrow();
     assertThat(tokens.claims())
         .isEqualTo(

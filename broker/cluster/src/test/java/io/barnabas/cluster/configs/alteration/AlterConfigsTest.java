@@ -69,7 +69,7 @@ class AlterConfigsTest {
   }
 
   @Test
-  void whatIsNotNamedGetsItsDefaultAgain() {
+  void omittedSettingsReturnToTheirDefaults() {
     Decision<List<ResourceResult>> decision =
         alter(
             false,
@@ -93,7 +93,7 @@ class AlterConfigsTest {
   }
 
   @Test
-  void oneThatCannotBeLeavesAllOfItsResource() {
+  void oneInvalidSettingLeavesItsResourceUnchanged() {
     Decision<List<ResourceResult>> decision =
         alter(false, new Change(TOPIC, List.of(set("segment.ms", "1"), set("nope", "1"))));
     assertThat(decision.response().getFirst().error()).isEqualTo(Errors.INVALID_CONFIG);
@@ -178,7 +178,7 @@ class AlterConfigsTest {
 
   /** As in Kafka, where nothing else of such a group can be changed either. */
   @Test
-  void whatIsStoredAndCannotBeAnyMoreHasToGoTogetherWithWhatChanges() {
+  void aStoredValueThatIsNowOutOfBoundsMustGoWithTheNextChange() {
     bounds =
         new GroupBounds(
             12_000,

@@ -217,7 +217,7 @@ class IncrementalAlterConfigsTest {
   }
 
   @Test
-  void whatGroupsWereToldIsOnDiskStaysSo() {
+  void flushingOfTheOffsetsTopicCannotBeRelaxed() {
     ClusterImage internal = withTopic(image, "__consumer_offsets", 1);
     Change change =
         new Change(topicResource("__consumer_offsets"), List.of(set("flush.messages", "2")));
@@ -259,7 +259,7 @@ class IncrementalAlterConfigsTest {
   }
 
   @Test
-  void whatASettingOfABrokerWasCanBeDeletedEvenIfItIsNoneAnyMore() {
+  void aBrokerSettingThatIsNoLongerDynamicCanBeDeleted() {
     ClusterImage old =
         image.apply(
             List.of(new MetadataRecord.ConfigChanged(BROKER, "was.dynamic", Optional.of("1"))));

@@ -60,7 +60,7 @@ class MinInsyncReplicasTest {
   }
 
   @Test
-  void itCanBeChangedAndNotTakenAway() {
+  void theClusterDefaultCanBeChangedButNotRemoved() {
     ClusterImage brokers = Images.ofBrokers(3);
     ClusterImage three = brokers.apply(ClusterDefaults.recordsForBrokerCount(brokers));
     assertThat(
