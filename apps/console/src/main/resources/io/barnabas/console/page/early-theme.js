@@ -2,6 +2,6 @@
 try {
   document.documentElement.dataset.theme = localStorage.getItem('barnabas.theme') ?? 'system';
 } catch {
-  // A browser that blocks storage follows the system.
+  // If the browser blocks local storage, use the system's theme.
   document.documentElement.dataset.theme = 'system';
 }

@@ -1,4 +1,4 @@
-// All that a page imports.
+// Re-exports the components and core functions, so that a page needs only this import.
 export { html, useCallback, useEffect, useMemo, useRef, useState } from './vendor/preact.js';
 
 export { ApiError, download, get, send, useApi } from './core/api.js';

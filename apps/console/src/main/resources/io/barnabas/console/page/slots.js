@@ -1,4 +1,4 @@
-// Where each page has its place: its address, its entry in the navigation, and what it adds to other pages.
+// Registers each page: its URL, its navigation entry, and the tabs or buttons that it adds to other pages.
 import { DeleteGroup, Redrive } from './pages/changes/groups.js';
 import { ResetOffsets } from './pages/changes/offsets.js';
 import { TopicSettings } from './pages/changes/settings.js';
@@ -64,7 +64,9 @@ export const routes = {
   quotas: ofCluster(QuotasPage),
 };
 
-/** `icon` names one of components/icon.js. An entry is also current at the paths in `also`. */
+/**
+ * The navigation entries. `icon` is a name in components/icon.js. An entry is also highlighted at the paths in `also`.
+ */
 export const navigation = [
   { path: '', label: 'Cluster', icon: 'cluster', also: ['nodes', 'partitions'] },
   { path: 'topics', label: 'Topics', icon: 'topics' },

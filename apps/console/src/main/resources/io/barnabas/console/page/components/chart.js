@@ -87,7 +87,7 @@ function options(holder, colours, unit, onPoint) {
       points: { show: false },
     };
   };
-  // Round times could leave a narrow chart with a single label.
+  // Ticks are spaced evenly, because ticks at round times could leave a narrow chart with a single label.
   const evenTimes = (plot, index, min, max) => {
     const gaps = Math.max(1, Math.floor(plot.bbox.width / devicePixelRatio / LABEL_WIDTH));
     return plot.data[0].length < 2 ? [] : Array.from({ length: gaps + 1 }, (_, step) => min + ((max - min) * step) / gaps);

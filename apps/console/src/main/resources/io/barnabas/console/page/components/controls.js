@@ -43,7 +43,7 @@ export function TextArea({ label, hint, value, onChange, ...rest }) {
 const optionOf = (option) =>
   Array.isArray(option) ? option : typeof option === 'object' ? [option.value, option.label] : [option, option];
 
-/** `options` are values, {value, label} or [value, label]. */
+/** Renders a labelled drop-down list. `options` are plain values, {value, label} or [value, label]. */
 export function SelectField({ label, hint, value, onChange, options, ...rest }) {
   return html`<${Field} label=${label} hint=${hint}>
     <select value=${value} onChange=${(event) => onChange(event.target.value)} ...${rest}>
@@ -61,7 +61,7 @@ export function CheckField({ label, hint, value, onChange, ...rest }) {
 
 export const FormRow = ({ children }) => html`<div class="form-row">${children}</div>`;
 
-/** One of a few `options`, all in view. */
+/** Renders a segmented control, which selects one of a few `options` that are all visible. */
 export function Segments({ label, value, onChange, options }) {
   const segment = ([each, text]) =>
     html`<button key=${each} type="button" aria-pressed=${String(each === value)} onClick=${() => onChange(each)}>
@@ -70,7 +70,7 @@ export function Segments({ label, value, onChange, options }) {
   return html`<div class="segments" role="group" aria-label=${label}>${options.map(optionOf).map(segment)}</div>`;
 }
 
-/** Edits the key `q` of the address, and goes back to the first page. The key "/" focuses it. */
+/** Renders a filter field that sets the URL query key `q` and returns to the first page. Pressing "/" focuses it. */
 export function Filter({ label }) {
   const [query, setQuery] = useQuery();
   const firstPages = Object.fromEntries(

@@ -104,7 +104,7 @@ function Findings({ title, verdict, findings, about, fact, folded, isOutdated, c
   </div>`;
 }
 
-/** Findings are read less often than the figures below them, so they say how old they are. */
+/** Shows the age of the findings, because they are polled less often than the figures below them. */
 function Age({ readMs, isOutdated }) {
   if (!readMs) return null;
   return html`<div class="unknowns">
@@ -112,7 +112,7 @@ function Age({ readMs, isOutdated }) {
   </div>`;
 }
 
-/** A step that would run `barnabas explain` links to the page that shows the same. */
+/** Renders one step of a finding's advice. A `barnabas explain` command becomes a link to the equivalent page. */
 function Step({ step: { text, command, explains = [] } }) {
   const [kind, ...names] = explains;
   const page = PAGES[kind]?.(...names);
@@ -159,7 +159,7 @@ export function Problem({ finding: { cause, severity, what } }) {
   return html`<span title=${what}><${Status} tone=${(SEVERITIES[severity] ?? SEVERITIES.NOTE).tone}>${name}<//></span>`;
 }
 
-/** What could not be found out, as the last lines of a card. */
+/** Lists the facts that the diagnosis could not determine, at the bottom of a card. */
 export function Unknowns({ unknowns }) {
   if (unknowns.length === 0) return null;
   return html`<div class="unknowns">

@@ -2,7 +2,7 @@ import { html } from '../vendor/preact.js';
 
 const RING = 'M8 1.75a6.25 6.25 0 1 0 0 12.5a6.25 6.25 0 1 0 0-12.5';
 
-// Strokes on a grid of 16 by 16. Each tone has its own shape, so that colour is never the only sign.
+// The SVG paths of the icons, on a 16 by 16 grid. Each tone has its own shape, so that colour is never the only cue.
 const PATHS = {
   ok: `${RING}M5.4 8.2l1.8 1.8l3.4-3.7`,
   warn: 'M8 2.2l6.3 11.1h-12.6zM8 6.6v3M8 11.4v.1',

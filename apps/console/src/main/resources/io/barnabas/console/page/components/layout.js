@@ -1,7 +1,7 @@
 import { html, useEffect } from '../vendor/preact.js';
 import { Icon } from './icon.js';
 
-/** `crumbs` are the pages above this one, as {label, href}. */
+/** Renders a page with its heading. `crumbs` are the breadcrumb links to its parent pages, as {label, href}. */
 export function Page({ title, crumbs = [], badges, note, actions, children }) {
   useEffect(() => {
     document.title = `${title} · Barnabas`;
@@ -41,7 +41,7 @@ export const Columns = ({ children }) => html`<div class="columns">${children}</
 
 export const Toolbar = ({ children }) => html`<div class="toolbar">${children}</div>`;
 
-/** `tabs` are {label, href, current}: links, because each has its own address. */
+/** Renders a row of tabs, given as {label, href, current}. They are links, because each has its own URL. */
 export function Tabs({ tabs, label = 'Sections' }) {
   return html`<nav class="tabs" aria-label=${label}>
     ${tabs.map(
@@ -51,7 +51,7 @@ export function Tabs({ tabs, label = 'Sections' }) {
   </nav>`;
 }
 
-/** `items` are {label, value} or [label, value]; false ones are left out. */
+/** Renders a list of labelled values. `items` are {label, value} or [label, value]; false items are skipped. */
 export function Facts({ items }) {
   const pairs = items.filter(Boolean).map((item) => (Array.isArray(item) ? item : [item.label, item.value]));
   return html`<dl class="facts">

@@ -1,4 +1,4 @@
-// The states of what a page reads: on its way, refused, out of date, or incomplete.
+// Components for the states of a page's data: loading, failed, stale or incomplete.
 import { html } from '../vendor/preact.js';
 import { clock } from '../core/store.js';
 import { Button } from './controls.js';
@@ -31,7 +31,7 @@ function Failure({ from: { error, reload } }) {
 
 function Stale({ from: { error, readMs, everyMs } }) {
   const isOverdue = clock.use() - readMs > everyMs + OVERDUE_MS && everyMs > 0;
-  // Without any response, the shell's banner speaks for the whole page.
+  // If the server does not respond at all, the shell shows one banner for the whole page instead.
   if (error ? error.status === 0 : !isOverdue) return null;
   return html`<${Notice} tone="warn">
     ${error?.message ?? 'The response is overdue.'} This is the state of <${Ago} ms=${readMs} />.

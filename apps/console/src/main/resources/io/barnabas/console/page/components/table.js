@@ -88,12 +88,12 @@ function useLayout(hasTable) {
   return [holder, LAYOUTS[neededWidths.length]];
 }
 
-/** The page, from 1, that the address asks for, or the nearest that exists. */
+/** Parses a page number from the URL, counted from 1, and clamps it to the pages that exist. */
 export function pageOf(text, total, pageSize) {
   return Math.max(1, Math.min(Number.parseInt(text, 10) || 1, Math.ceil(total / pageSize)));
 }
 
-/** Turns the pages. `name` is the page's key in the address. */
+/** Renders the controls for paging. `name` is the URL query key that holds the page number. */
 export function Pager({ page, pageSize, total, name = 'page' }) {
   const [, setQuery] = useQuery();
   const onChange = (next) => setQuery({ [name]: next > 1 && next });

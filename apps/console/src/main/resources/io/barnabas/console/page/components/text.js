@@ -6,14 +6,14 @@ import { clock } from '../core/store.js';
 import { Icon } from './icon.js';
 import { toast } from './toast.js';
 
-/** `tone` is ok, warn, bad or info; without one the badge is a plain label. */
+/** Renders a coloured badge. `tone` is ok, warn, bad or info; without a tone the badge is a plain label. */
 export function Badge({ tone, icon = tone, title, children }) {
   return html`<span class="badge ${tone ?? ''}" title=${title}>
     ${icon && html`<${Icon} name=${icon} />`}${children}
   </span>`;
 }
 
-/** A state in a table: quieter than a badge. */
+/** Renders a state as an icon with text, for table cells. It is less prominent than a badge. */
 export function Status({ tone, icon = tone, children }) {
   return html`<span class="status ${tone ?? ''}">${icon && html`<${Icon} name=${icon} />`}${children}</span>`;
 }
@@ -46,7 +46,7 @@ export function Code({ text }) {
   </div>`;
 }
 
-/** How full something is, from 0 to 1. */
+/** Renders a bar that shows a fill level from 0 to 1. */
 export function Meter({ value, tone, label }) {
   const percent = format.percent(Math.min(1, Math.max(0, value)));
   return html`<span class="meter ${tone ?? ''}" role="img" aria-label="${label}: ${percent}">

@@ -39,7 +39,7 @@ function kindOf({ kind, change }) {
   return { title: format.words(kind), ...KINDS[kind] };
 }
 
-/** The time at which an event list of the API was cut off, if it was. */
+/** Returns the time of the oldest event if the API truncated the list, otherwise undefined. */
 export const cutOf = ({ events, more }) => (more ? events[0]?.timeMs : undefined);
 
 /** The latest events that match a filter of the API, with a link to all of them. */
@@ -59,7 +59,7 @@ export function RecentEvents({ filter = {}, lines = 8 }) {
   <//>`;
 }
 
-/** The first `lines` bursts. Rebalances do not crowd out the latest few of nodes. */
+/** Returns the first `lines` groups of events. The latest node events are kept even among many rebalances. */
 function latest(bursts, lines = Infinity) {
   const ofNodes = bursts.filter(([first]) => first.group === null && first.topic === null).slice(0, lines / 3);
   const others = bursts.filter((each) => !ofNodes.includes(each)).slice(0, lines - ofNodes.length);
@@ -85,7 +85,7 @@ export function Timeline({ events, unknowns = [], cutMs, lines, empty = 'No even
   </div>`;
 }
 
-/** One failure changes many partitions at once. Their events are gathered, oldest first. */
+/** Groups similar events that are close in time, oldest first, because one failure changes many partitions. */
 function burstsOf(events) {
   const bursts = [];
   const open = new Map();
@@ -139,7 +139,7 @@ function Burst({ events, mayBeCut }) {
   </li>`;
 }
 
-/** A group's reason is a sentence as in Kafka's log; the others are clauses. */
+/** Renders an event's reason. A group's reason is a full sentence, as in Kafka's log; other reasons are clauses. */
 function Reason({ event: { kind, group, reason } }) {
   if (!reason || kind === 'PARTITION_CREATED') return null;
   return html`<span class="reason" title=${reason}>${group === null && 'because '}${reason}</span>`;

@@ -4,7 +4,7 @@ import { createStore } from '../core/store.js';
 const SHOWN_MS = 5000;
 const message = createStore(null);
 
-/** Confirms an action for a few seconds. Errors belong where they stay, in a Notice. */
+/** Shows a success message for a few seconds. Errors use a Notice instead, which stays visible. */
 export function toast(text) {
   const shown = { text };
   message.set(shown);

@@ -4,12 +4,12 @@ import { queryString } from './router.js';
 import { createStore } from './store.js';
 
 const POLL_MS = 3000;
-/** A poll that may slow down pauses this many times as long as its last request took. */
+/** An adaptive poll waits this many times as long as its last request took. */
 const PAUSE_FACTOR = 10;
-/** Longer than the minute that the node gives a request. */
+/** The timeout of an API request. It is longer than the node's own limit of one minute. */
 const TIMEOUT_MS = 65_000;
 
-/** `status` is HTTP's, or 0 if no response came. `code` is the API's name for the error. */
+/** A failed API request. `status` is the HTTP status, or 0 if no response came. `code` is the API's error name. */
 export class ApiError extends Error {
   constructor(status, code, message) {
     super(message);
@@ -26,7 +26,7 @@ export class ApiError extends Error {
 /** Counts the responses that asked to sign in, so that the shell reads the session again. */
 export const signInDemands = createStore(0);
 
-/** A request counts as the user's own for so long after a key or the pointer has moved. */
+/** The user counts as active for this long after a key press or pointer movement. */
 const ATTENDED_MS = 10_000;
 let attendedMs = Date.now();
 for (const type of ['keydown', 'pointerdown', 'pointermove', 'wheel']) {

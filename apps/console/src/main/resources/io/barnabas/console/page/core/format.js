@@ -47,7 +47,7 @@ const duration = orAbsent((value) => {
   return `${number(whole)} ${unit}${rest ? ` ${rest} ${nextUnit}` : ''}`;
 });
 
-/** Records carry any timestamp, also one that no calendar has. */
+/** Wraps a date formatter so that it tolerates timestamps outside the range of dates, which records may have. */
 const ofDate = (write) =>
   orAbsent((ms) => {
     const date = new Date(Number(ms));
@@ -57,7 +57,7 @@ const timeOf = (date) => [date.getHours(), date.getMinutes(), date.getSeconds()]
 const dayOf = (date) => `${date.getFullYear()}-${pad(date.getMonth() + 1)}-${pad(date.getDate())}`;
 const exactTimeOf = (date) => `${dayOf(date)} ${timeOf(date)}.${pad(date.getMilliseconds(), 3)}`;
 
-/** UTC, UTC+2 or UTC-3:30, as it was on that date. */
+/** Returns the browser's UTC offset on the given date, such as UTC, UTC+2 or UTC-3:30. */
 function zoneOf(date) {
   const minutes = -date.getTimezoneOffset();
   const size = Math.abs(minutes);
@@ -65,12 +65,12 @@ function zoneOf(date) {
 }
 
 export const format = {
-  /** Exact, with separators: 1,234,567. */
+  /** Formats a number exactly, with separators: 1,234,567. */
   number,
-  /** Rounded: 1.23M. */
+  /** Formats a number in a short, rounded form: 1.23M. */
   compact,
   bytes,
-  /** Of milliseconds. */
+  /** Formats a duration that is given in milliseconds. */
   duration,
   rate: orAbsent((perSecond) => `${compact(perSecond)}/s`),
   byteRate: orAbsent((perSecond) => `${bytes(perSecond)}/s`),
@@ -81,11 +81,11 @@ export const format = {
   day: ofDate(dayOf),
   dateTime: ofDate((date) => `${dayOf(date)} ${timeOf(date)} ${zoneOf(date)}`),
   exactTime: ofDate((date) => `${exactTimeOf(date)} ${zoneOf(date)}`),
-  /** For a column whose heading names the zone. */
+  /** Formats a time without its zone, for a column whose heading names the zone. */
   columnTime: ofDate(exactTimeOf),
   /** count(2, 'node') is "2 nodes". */
   count: (value, noun, plural = `${noun}s`) => `${number(value)} ${String(value) === '1' ? noun : plural}`,
-  /** "1, 2 and 3". */
+  /** Joins items into a phrase such as "1, 2 and 3". */
   list: (items) => new Intl.ListFormat('en-GB').format(items.map(String)),
   /** A constant as words: PreparingRebalance and PREPARING_REBALANCE are "Preparing rebalance". */
   words: orAbsent((name) =>

@@ -15,7 +15,7 @@ export function Operations({ topic, group, children }) {
 /** The operations of the nearest `Operations`; undefined until they are known. */
 export const useOperations = () => useContext(OperationsContext).data?.operations;
 
-/** Whether to offer a change that `needs` an operation, such as DELETE. A cluster that cannot tell forbids nothing. */
+/** Returns whether the ACLs allow the operation in `needs`, such as DELETE. It is true if the cluster cannot tell. */
 export function useOffers(needs) {
   const { allowed } = useSession();
   const view = useContext(OperationsContext);

@@ -16,7 +16,7 @@ function decode(segment) {
   try {
     return decodeURIComponent(segment);
   } catch {
-    // Typed by hand, with a bare percent sign.
+    // The segment is not validly percent-encoded, probably because it was typed by hand. Use it unchanged.
     return segment;
   }
 }

@@ -9,7 +9,7 @@ import { routes } from '../slots.js';
 import { Sidebar } from './sidebar.js';
 import { Gate, SignIn } from './sign-in.js';
 
-/** The session is cheap to read, so it also tells whether the console still responds. */
+/** The session is polled often, because it is cheap to read and shows whether the console still responds. */
 const SESSION_POLLING = { everyMs: 3000, timeoutMs: 8000 };
 
 export function App() {
@@ -84,7 +84,7 @@ function focusFilter(event) {
   filter.select();
 }
 
-/** The page of an address. If it fails, the navigation still works. */
+/** Renders the page for the current URL, and catches its errors so that the navigation keeps working. */
 class Route extends Component {
   componentDidCatch(error) {
     console.error(error);

@@ -5,7 +5,7 @@ import { send } from '../core/api.js';
 import { format } from '../core/format.js';
 import { Brand } from './sidebar.js';
 
-/** The frame of what is shown in place of the console. */
+/** The layout for screens that replace the whole console, such as the sign-in form. */
 export const Gate = ({ children }) => html`<main class="gate"><${Brand} />${children}</main>`;
 
 export function SignIn({ session: { methods, refusal }, onSignedIn }) {

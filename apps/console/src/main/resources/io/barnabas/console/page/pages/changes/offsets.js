@@ -4,7 +4,7 @@ import { ChangeButton } from './change-button.js';
 
 const TARGETS = [['beginning', 'The beginning'], ['end', 'The end'], ['time', 'A time'], ['offset', 'An offset'], ['shift', 'A shift']];
 
-/** The field that a target needs, and the request's keys for its text. */
+/** For each kind of reset target: its input field, and the conversion of its text to the request's keys. */
 const AMOUNTS = {
   time: { field: { label: 'Time', hint: `In ${format.zone}.`, type: 'datetime-local', step: 1 }, keys: (text) => ({ to: new Date(text).toJSON() }) },
   offset: { field: { label: 'Offset', pattern: '\\d+', inputmode: 'numeric' }, keys: (text) => ({ to: text }) },

@@ -11,7 +11,7 @@ const NO_LIMIT = '9223372036854775807';
 
 const pathOf = (topic) => `topics/${encodeURIComponent(topic)}/settings`;
 
-/** The exact value, and its meaning where the digits alone are hard to read. */
+/** Renders a setting's exact value, with a readable form where the digits alone are hard to read. */
 export function Value({ setting, value }) {
   const unit = setting.endsWith('.ms') ? format.duration : setting.endsWith('.bytes') ? format.bytes : null;
   const meaning = value === NO_LIMIT ? 'no limit' : unit && /^\d{4,}$/.test(value) && unit(value);

@@ -4,7 +4,7 @@ import { ChangeButton } from './change-button.js';
 
 const TARGETS = [['end', 'All records'], ['time', 'Before a time'], ['offset', 'Before an offset']];
 
-/** The field that a target needs, and the position that its text stands for. */
+/** For each kind of trim target: its input field, and the conversion of its text to a log position. */
 const AMOUNTS = {
   time: { field: { label: 'Time', hint: `In ${format.zone}.`, type: 'datetime-local', step: 1 }, before: (text) => new Date(text).toJSON() },
   offset: { field: { label: 'Offset', pattern: '\\d+', inputmode: 'numeric' }, before: (text) => text },

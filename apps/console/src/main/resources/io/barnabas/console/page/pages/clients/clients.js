@@ -73,7 +73,7 @@ function IncludeOwn() {
   return html`<${CheckField} label="Include nodes and tools" value=${query.own} onChange=${(own) => setQuery({ own })} />`;
 }
 
-/** What a list of clients leaves out. */
+/** Explains why a list of clients may be incomplete. */
 function Gaps({ view: { missing, ownOnly, truncated }, wanted }) {
   return html`<${MissingNodes} nodes=${missing} />
     ${ownOnly && html`<${Notice}>Only clients of your own principal: others need Describe on the cluster.<//>`}

@@ -11,7 +11,7 @@ import {
   html,
 } from '../../kit.js';
 
-/** A refusal or a pause counts as current for so long. */
+/** A client's refused request or throttling is shown as its current state for this long. */
 const RECENT_MS = 300_000;
 const MANY_REFUSALS = 10;
 const SHOWN_TOPICS = 2;
@@ -22,7 +22,7 @@ const FAILURES = {
   TLS_FAILED: 'TLS failed',
 };
 
-/** Consoles, and the nodes and commands that use no topic. */
+/** Returns whether a client is Barnabas's own: a console, or a node or command that uses no topic. */
 export const isOwn = ({ key: { clientId }, produced, fetched }) =>
   clientId.startsWith('barnabas-console@') ||
   (/^(barnabas|membership)\b/.test(clientId) && produced.length + fetched.length === 0);
@@ -32,7 +32,7 @@ export const isRecent = ({ lastMs }) => Date.now() - Number(lastMs) < RECENT_MS;
 export const rateOrDash = (perSecond, write = format.byteRate) =>
   perSecond > 0 ? write(perSecond) : html`<span class="muted">–</span>`;
 
-/** Says who a client is, in rows with its `key`. */
+/** The table columns that identify a client, for rows that have its `key`. */
 export const IDENTITY = [
   {
     key: 'client',
@@ -56,7 +56,10 @@ export const LIBRARY = {
   cell: ({ software }) => html`<span class="muted truncate">${software ?? '–'}</span>`,
 };
 
-/** Healthy clients also get a few errors while they look for a topic or a coordinator. */
+/**
+ * Returns whether a refusal indicates a problem. Healthy clients also get a few errors while finding a topic or a
+ * coordinator.
+ */
 const isTelling = ({ api, denial, count }) =>
   denial || api === 'Produce' || api === 'Fetch' || count >= MANY_REFUSALS;
 

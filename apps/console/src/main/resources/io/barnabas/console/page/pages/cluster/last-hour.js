@@ -1,7 +1,7 @@
 import { Chart, Loaded, Section, format, html, useApi, useMemo, useRef } from '../../kit.js';
 
 const HOUR_MS = 3_600_000;
-/** More points than this would be noise in a chart of this width. */
+/** The most points in a line of a chart. More would only be noise at this width. */
 const MAX_POINTS = 90;
 const CHARTS = [
   ['Bytes in', 'bytesInPerSecond', format.byteRate],

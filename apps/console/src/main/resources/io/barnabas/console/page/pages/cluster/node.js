@@ -26,7 +26,7 @@ import { NodeSettings } from './node-settings.js';
 import { DiskUse, Maintenance, NodeState, rateStats, rolesOf } from './parts.js';
 
 const SHOWN_CLIENTS = 5;
-/** Nodes and tools are among them, and are left out. */
+/** How many clients are requested. Barnabas's own nodes and tools count towards it, and are then filtered out. */
 const ASKED_CLIENTS = 50;
 
 const numeric = (title, cell) => ({ key: title, title, numeric: true, cell });

@@ -8,7 +8,7 @@ const STATES = {
 };
 const NEARLY_FULL = 0.85;
 
-/** `as` is Status or Badge. */
+/** Renders the state with the component in `as`, which is Status or Badge. */
 export function NodeState({ node: { state }, as = Status }) {
   const { tone, name } = STATES[state] ?? { name: format.words(state) };
   return html`<${as} tone=${tone}>${name}<//>`;

@@ -7,7 +7,7 @@ const STATES = {
   stopped: { tone: 'bad' },
 };
 
-/** Buttons that break and mend the nodes of `barnabas dev`. Other clusters have none. */
+/** Renders buttons that kill, pause and restart the nodes of `barnabas dev`. Other clusters have none. */
 export function Faults() {
   const { dev, allowed } = useSession();
   const nodes = useApi(dev && allowed.changes ? 'dev/nodes' : null, {}, { everyMs: 1000 });

@@ -65,7 +65,10 @@ export function EventsPage() {
   <//>`;
 }
 
-/** The next page repeats the oldest millisecond, which this one may have in part, unless that would be all of it. */
+/**
+ * Returns the time limit for the next older page. It repeats the oldest millisecond, whose events may be incomplete,
+ * unless this page has no other.
+ */
 function olderThan(events) {
   const oldest = Number(events[0].timeMs);
   return oldest === Number(events.at(-1).timeMs) ? oldest : oldest + 1;

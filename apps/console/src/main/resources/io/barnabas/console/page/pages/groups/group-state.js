@@ -1,6 +1,9 @@
 import { Status, format, html } from '../../kit.js';
 
-/** Neither a state nor a trend is green: a stuck group is stable, and a healthy one's lag grows between its commits. */
+/**
+ * The style of a rebalancing group. No state or trend is green, because a stuck group is stable too, and a healthy
+ * group's lag grows between commits.
+ */
 const REBALANCING = { tone: 'warn', icon: 'restart' };
 const STATES = {
   Stable: { icon: 'play' },
@@ -15,7 +18,7 @@ const TRENDS = {
   STEADY: { icon: 'steady' },
 };
 
-/** `as` is Status or Badge. */
+/** Renders the state with the component in `as`, which is Status or Badge. */
 export function GroupState({ state, as = Status }) {
   const words = format.words(state);
   return html`<${as} ...${STATES[words] ?? { icon: 'pause' }}>${words}<//>`;

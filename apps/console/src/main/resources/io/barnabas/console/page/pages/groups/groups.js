@@ -22,7 +22,7 @@ import { GroupState, Health, Trend } from './group-state.js';
 
 const PAGE_SIZE = 50;
 const SHOWN_TOPICS = 3;
-/** This many rebalances in ten minutes are worth a look. */
+/** The number of rebalances in ten minutes at which a group is highlighted. */
 const MANY_REBALANCES = 3;
 
 const ORDERS = [

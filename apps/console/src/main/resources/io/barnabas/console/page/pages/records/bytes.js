@@ -20,10 +20,10 @@ export const isBinary = ({ text }) => text === null || /[\0-\x08]/.test(text);
 
 export const toBase64 = (content) => content.base64 ?? btoa(Array.from(bytesOf(content), (byte) => String.fromCharCode(byte)).join(''));
 
-/** The first bytes on one line. */
+/** Formats the first `count` bytes as hexadecimal pairs on one line. */
 export const toHex = (content, count) => Array.from(bytesOf(content).subarray(0, count), (byte) => hexOf(byte, 2)).join(' ');
 
-/** The number or the UUID that bytes of this length could be, by its name. Integers of 64 bits stay exact. */
+/** Returns the numbers or the UUID that bytes of this length could encode, by type name. 64-bit integers stay exact. */
 export function fixedSizeViews(content) {
   if (content.truncated || content.bytes > 16 || !isBinary(content)) return {};
   const view = new DataView(bytesOf(content).buffer);

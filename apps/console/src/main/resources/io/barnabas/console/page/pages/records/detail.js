@@ -3,7 +3,7 @@ import { SCHEMA_TYPES } from '../schemas/parts.js';
 import { fixedSizeViews, indentJson, isBinary, toBase64, toHex, toHexDump, visible } from './bytes.js';
 import { search } from './scan.js';
 
-/** The most that the API shows of one value. */
+/** The most bytes of one value that the detail view requests. */
 const DETAIL_BYTES = 128 * 1024;
 const LINE_CHARACTERS = 240;
 const LINE_HEX_BYTES = 24;
@@ -35,7 +35,7 @@ function Line({ text, isTruncated }) {
 const isCut = (content) => content?.truncated || content?.decoded?.truncated;
 const isWhole = ({ key, value, omittedHeaders }) => !isCut(key) && !isCut(value) && omittedHeaders === 0;
 
-/** A list shows only the start of large records, so this asks for more of one. */
+/** Fetches more bytes of one record, because the list has only the beginning of large records. */
 function useLarger(topic, listed, range) {
   const [state, setState] = useState({ record: listed });
   useEffect(() => {

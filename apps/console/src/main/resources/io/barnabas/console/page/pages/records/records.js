@@ -23,7 +23,7 @@ const COLUMNS = [
   { key: 'size', title: 'Size', numeric: true, cell: (record) => format.bytes(record.value?.bytes) },
 ];
 
-/** The node would read a time without a zone in its own zone, but this page shows the browser's. */
+/** Converts a log position for the API. A time without a zone means the browser's zone, not the node's. */
 function position(text) {
   const [, day, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?))?$/.exec(text?.trim()) ?? [];
   return (day && new Date(`${day}T${time}`).toJSON()) || text?.trim() || undefined;
@@ -84,7 +84,7 @@ function Records({ topic }) {
   </div>`;
 }
 
-/** A download that has begun can only break off; it cannot say why. */
+/** Returns the message for a failed export. A download that fails after it has begun carries no reason. */
 function exportFailure({ status, message }) {
   return status === 0 ? 'The export broke off, and nothing was saved. "barnabas consume --json" also exports very large records.' : message;
 }

@@ -1,15 +1,15 @@
-// Runs a scan call by call. The node keeps nothing between calls, so stopping is just not asking again.
+// Scans records with one API call per page. The node keeps no state between calls, so stopping needs no request.
 import { send, useEffect, useRef, useState } from '../../kit.js';
 
 const PAGE_RECORDS = 50;
 const LIVE_RECORDS = 200;
 export const MAX_ROWS = 500;
-/** A search that finds too little stops by itself after this time. */
+/** A search that has not found enough records pauses after this time. */
 const RUN_MS = 30_000;
 const LIVE_PAUSE_MS = 1000;
 const BEHIND_PAUSE_MS = 200;
 
-/** What keys and values can be besides text and schemas. */
+/** The fixed-size formats of keys and values, as [value, label]. */
 export const FIXED_FORMATS = [['short', 'Short'], ['int', 'Int'], ['long', 'Long'], ['float', 'Float'], ['double', 'Double'], ['uuid', 'UUID']];
 
 export const recordsPath = (topic) => `topics/${encodeURIComponent(topic)}/records`;

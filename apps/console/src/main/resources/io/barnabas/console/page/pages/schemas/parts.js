@@ -9,7 +9,7 @@ export function SubjectLink({ subject, version }) {
 
 export const SchemaText = ({ text }) => html`<pre class="card schema" tabindex="0"><span>${visible(text)}</span></pre>`;
 
-/** Each line has a sign, so that colour is not the only one. */
+/** The kinds of lines in a schema diff. Each has a symbol, so that colour is not the only cue. */
 const LINES = {
   SAME: (text) => html`<span>${`  ${text}`}</span>`,
   ADDED: (text) => html`<ins>${`+ ${text}`}</ins>`,

@@ -49,7 +49,7 @@ function Versions({ subject, versions, shown, indented, indentedContract, agains
     ${indentedContract && html`<${Section} title="Metadata and rules"><${SchemaText} text=${indentedContract} /><//>`}`;
 }
 
-/** Begins with the shown version. The outcome goes away with the next edit, because it is no longer true. */
+/** A form that checks an edited copy of the shown schema for compatibility. The next edit clears the result. */
 function Trial({ shown, indented }) {
   const [draft, setDraft] = useState({ subject: shown.subject, type: shown.type, schema: indented, references: shown.references });
   const [tried, setTried] = useState({});

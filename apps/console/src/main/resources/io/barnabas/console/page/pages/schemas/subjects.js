@@ -4,7 +4,7 @@ import { SCHEMA_TYPES, SubjectLink } from './parts.js';
 
 const PAGE_SIZE = 50;
 const MAX_UNSUPPORTED_SHOWN = 5;
-/** Each row is a request to the registry, which may be an outside one. */
+/** The subjects are polled rarely, because each row costs a request to the registry, which may be external. */
 const POLLING = { everyMs: 15_000, slowestMs: 60_000, keep: true };
 
 const COLUMNS = [

@@ -1,4 +1,4 @@
-// ACLs in words.
+// Formats ACLs as readable text.
 import { html } from '../../kit.js';
 
 const ON_ALL = ['describe', 'describe-configs', 'alter-configs'];

@@ -66,7 +66,7 @@ export function QuotasPage() {
   const [query] = useQuery();
   const list = useApi('quotas', { search: query.q }, { keep: true });
   const [dialog, open] = useDialog(list);
-  // Quotas do not need Describe on the cluster, but without it the cluster names no operation.
+  // Changing quotas does not need Describe on the cluster, but without it the cluster reports no allowed operations.
   const needs = useOperations()?.length === 0 && list.data ? null : 'ALTER_CONFIGS';
   const columns = [
     {

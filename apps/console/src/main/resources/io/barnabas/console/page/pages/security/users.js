@@ -77,7 +77,9 @@ export function UsersPage() {
   <//>`;
 }
 
-/** Reads the effect for a user. Returns it with `confirmation`, the name to type if `risk` names a reason for care. */
+/**
+ * Previews a change to a user. The result has `confirmation`, the name that must be typed, if the field `risk` is set.
+ */
 function usePreview(user, risk) {
   const [confirmation, setConfirmation] = useState();
   async function preview() {

@@ -3,7 +3,7 @@
 // still while the bars grow into it, and moves on when the leader reaches its edge.
 import { big } from '../../core/format.js';
 
-/** The part of a bar's width that is the stub. */
+/** The fraction of a bar's width that represents the older part of the log. */
 const STUB = 0.1;
 /** A new window has room for this many seconds of records. */
 const AHEAD_SECONDS = 15;
@@ -68,7 +68,7 @@ function fit(start, tail, head, rate) {
   return { from: max([to - span, (start / step) * step]), span };
 }
 
-/** The next round number, from 10 up. */
+/** Rounds a value up to the next round number, which is at least 10. */
 function round(value) {
   const power = 10n ** BigInt(Math.max(1, String(value).length - 1));
   return [1n, 2n, 3n, 4n, 6n, 8n, 10n].map((factor) => factor * power).find((each) => each >= value);

@@ -6,7 +6,7 @@ const LATE_FETCH_MS = 2000;
 
 const percent = (fraction) => `${(fraction * 100).toFixed(2)}%`;
 
-/** `page` is the API's PartitionPage. */
+/** Renders the replicas of each partition as bars. `page` is the API's PartitionPage. */
 export function Replicas({ page: { partitions, timeMs, topic }, footer }) {
   const firstRate = topic ? topic.rates.recordsInPerSecond / topic.partitions.total : 0;
   const isTiered = partitions.some(({ replicas }) => replicas.some((each) => each.localStartOffset));
@@ -36,7 +36,7 @@ export function Replicas({ page: { partitions, timeMs, topic }, footer }) {
   </div>`;
 }
 
-/** The note of a section of replicas. It keeps its line when a node goes silent, so that the bars do not jump. */
+/** Names the nodes that did not report. Its line is always reserved, so that the bars below do not jump. */
 export function ReplicasNote({ page: { missing } }) {
   return missing.length > 0
     ? html`<${MissingNodes} nodes=${missing} inline />`
@@ -146,7 +146,9 @@ function Cause({ replica, hasBar }) {
   </tr>`;
 }
 
-/** `goal` is the leader's position. Screen readers get the same numbers from the cells beside the bar. */
+/**
+ * Renders one replica's bar; `goal` is the leader's position. Screen readers get the numbers from the adjacent cells.
+ */
 function Bar({ position, goal, scale }) {
   if (!position) return html`<div class="bar unknown" aria-hidden="true" />`;
   const { end } = position;

@@ -58,7 +58,7 @@ const COLUMNS = [
   numeric('Size of all replicas', ({ bytes }) => format.bytes(bytes)),
 ];
 
-/** The API filters, sorts and pages the topics. */
+/** Renders the list of topics. Filtering, sorting and paging happen on the server. */
 export function TopicsPage({ actions }) {
   const [query, setQuery] = useQuery();
   const [sort] = ORDERS.find(([key]) => key === query.sort) ?? ORDERS[0];
