@@ -58,10 +58,10 @@ final class AclAdvice {
     List<Need> all = needs(command.qualifiedName(" ").replaceFirst("^barnabas ", ""));
     // A node returns CLUSTER_AUTHORIZATION_FAILED if a producer may write to no topic.
     return all.stream()
-        .filter(need -> need.kind() == kind(refusal.get()))
+        .filter(need -> need.kind() == deniedResourceKind(refusal.get()))
         .findFirst()
-        .or(() -> all.stream().filter(_ -> kind(refusal.get()) == Kind.CLUSTER).findFirst())
-        .map(need -> lines(need, name(need.kind(), command, refusal.get())))
+        .or(() -> all.stream().filter(_ -> deniedResourceKind(refusal.get()) == Kind.CLUSTER).findFirst())
+        .map(need -> formatAdvice(need, resourceName(need.kind(), command, refusal.get())))
         .orElse("");
   }
 
@@ -104,11 +104,11 @@ final class AclAdvice {
           "cluster features downgrade",
           "cluster elect-leaders" ->
           List.of(Kind.CLUSTER.needs("alter"));
-      default -> needsOfOperators(command);
+      default -> needsOfOperatorCommand(command);
     };
   }
 
-  private static List<Need> needsOfOperators(String command) {
+  private static List<Need> needsOfOperatorCommand(String command) {
     return switch (command) {
       case "explain cluster", "explain node", "mirror list", "mirror status" ->
           List.of(Kind.CLUSTER.needs("describe"));
@@ -155,7 +155,7 @@ final class AclAdvice {
     };
   }
 
-  private static Kind kind(Throwable refusal) {
+  private static Kind deniedResourceKind(Throwable refusal) {
     return switch (refusal) {
       case TopicAuthorizationException _ -> Kind.TOPIC;
       case GroupAuthorizationException _ -> Kind.GROUP;
@@ -165,7 +165,7 @@ final class AclAdvice {
   }
 
   /** The resource's name, if the error or the arguments name exactly one. */
-  private static Optional<String> name(Kind kind, CommandSpec command, Throwable refusal) {
+  private static Optional<String> resourceName(Kind kind, CommandSpec command, Throwable refusal) {
     List<String> names =
         refusal instanceof TopicAuthorizationException topics
                 && !topics.unauthorizedTopics().isEmpty()
@@ -177,7 +177,7 @@ final class AclAdvice {
     return names.size() == 1 ? Optional.of(names.getFirst()) : Optional.empty();
   }
 
-  private static String lines(Need need, Optional<String> name) {
+  private static String formatAdvice(Need need, Optional<String> name) {
     String option = need.kind().option;
     boolean isCluster = need.kind() == Kind.CLUSTER;
     String resource =

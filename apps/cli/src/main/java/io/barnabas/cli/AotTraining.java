@@ -71,7 +71,7 @@ record AotTraining(World world, Path caches, String suffix, List<String> java) {
       }
       deleteWorkDirectories();
       for (String kind : kinds) {
-        makeIfDue(kind);
+        makeCacheIfDue(kind);
       }
     }
   }
@@ -81,7 +81,7 @@ record AotTraining(World world, Path caches, String suffix, List<String> java) {
     return process.info().commandLine().orElse("").contains(option);
   }
 
-  private void makeIfDue(String kind) throws IOException, InterruptedException {
+  private void makeCacheIfDue(String kind) throws IOException, InterruptedException {
     Path cache = caches.resolve(kind + "-" + suffix);
     Path attempts = Path.of(cache + ".tries");
     long nowMs = world.clock().wallTimeMillis();
@@ -103,7 +103,7 @@ record AotTraining(World world, Path caches, String suffix, List<String> java) {
     rehearsal.addAll(List.of(work.resolve("data").toString(), "--load-seconds", "15"));
     List<String> check =
         List.of("-XX:AOTMode=on", "-XX:AOTCache=" + made, Main.class.getName(), "--version");
-    if (succeeds(rehearsal, log) && succeeds(check, log)) {
+    if (runJvm(rehearsal, log) && runJvm(check, log)) {
       Files.move(made, cache, ATOMIC_MOVE);
       Files.deleteIfExists(attempts);
       Files.deleteIfExists(log);
@@ -112,7 +112,7 @@ record AotTraining(World world, Path caches, String suffix, List<String> java) {
   }
 
   /** Runs a JVM, and appends its output to the log. */
-  private boolean succeeds(List<String> arguments, Path log)
+  private boolean runJvm(List<String> arguments, Path log)
       throws IOException, InterruptedException {
     ProcessBuilder jvm = new ProcessBuilder(new ArrayList<>(java)).redirectInput(Redirect.INHERIT);
     jvm.command().addAll(arguments);

@@ -108,7 +108,7 @@ public final class Commands implements Callable<Integer> {
   }
 
   static int run(String... given) {
-    String[] arguments = inPlural(withHelpAsOption(given));
+    String[] arguments = withPluralCommandName(withHelpAsOption(given));
     return parser(arguments).execute(arguments);
   }
 
@@ -125,12 +125,12 @@ public final class Commands implements Callable<Integer> {
       root.addSubcommand(arguments[0], wanted.get());
     }
     return root.setCaseInsensitiveEnumValuesAllowed(true)
-        .setParameterExceptionHandler(Commands::explainUsage)
-        .setExecutionExceptionHandler(Commands::explain);
+        .setParameterExceptionHandler(Commands::printUsageError)
+        .setExecutionExceptionHandler(Commands::printFailure);
   }
 
   /** Returns the bash completion script for all commands. */
-  static String completion() {
+  static String bashCompletionScript() {
     CommandLine root = new CommandLine(new Commands());
     ALL.forEach((name, command) -> root.addSubcommand(name, command.get()));
     return AutoComplete.bash("barnabas", root);
@@ -140,7 +140,7 @@ public final class Commands implements Callable<Integer> {
    * Returns the arguments with a singular command name made plural, so that rpk's {@code topic
    * list} works as {@code topics list}.
    */
-  private static String[] inPlural(String... given) {
+  private static String[] withPluralCommandName(String... given) {
     String[] arguments = given.clone();
     if (given.length > 0 && ALL.containsKey(given[0] + "s")) {
       arguments[0] += "s";
@@ -169,19 +169,19 @@ public final class Commands implements Callable<Integer> {
     return WRONG_USAGE;
   }
 
-  private static int explainUsage(ParameterException wrong, String[] arguments) {
+  private static int printUsageError(ParameterException wrong, String[] arguments) {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println(reworded(String.valueOf(wrong.getMessage())));
+    err.println(rewordUsageError(String.valueOf(wrong.getMessage())));
     if (wrong instanceof UnmatchedArgumentException unmatched) {
       UnknownArgument.hint(unmatched).ifPresent(err::println);
     }
-    err.println(whereToLook(command));
+    err.println(helpHint(command));
     err.flush();
     return WRONG_USAGE;
   }
 
-  private static String whereToLook(CommandLine command) {
+  private static String helpHint(CommandLine command) {
     return "See " + command.getCommandSpec().qualifiedName(" ") + " --help.";
   }
 
@@ -189,14 +189,14 @@ public final class Commands implements Callable<Integer> {
    * Rewords picocli's usage errors, which repeat the word "option", say KEY for NAME, and mention
    * argument indexes.
    */
-  private static String reworded(String message) {
+  private static String rewordUsageError(String message) {
     return message
         .replace("Value for option option ", "The value of option ")
         .replaceFirst("^Unmatched (arguments?) (at|from) index [0-9]+: ", "Unknown $1: ")
         .replace("(NAME=VALUE) should be in KEY=VALUE format", "should be like NAME=VALUE");
   }
 
-  private static int explain(
+  private static int printFailure(
       Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
     PrintWriter err = command.getErr();
     String sentence =
@@ -205,7 +205,7 @@ public final class Commands implements Callable<Integer> {
     err.println(isForPrograms ? Json.of(Map.of("error", sentence)) : sentence);
     boolean isWrongUsage = failure instanceof InvalidArgumentException;
     if (isWrongUsage && !isForPrograms) {
-      err.println(whereToLook(command));
+      err.println(helpHint(command));
     }
     err.flush();
     return isWrongUsage ? WRONG_USAGE : FAILURE;

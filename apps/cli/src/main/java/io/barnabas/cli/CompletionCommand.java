@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 final class CompletionCommand implements Callable<Integer> {
   @Override
   public Integer call() {
-    System.out.print(Commands.completion());
+    System.out.print(Commands.bashCompletionScript());
     System.out.flush();
     return 0;
   }

@@ -33,7 +33,7 @@ final class ForegroundNode {
   private static final Logger LOG = LoggerFactory.getLogger(ForegroundNode.class);
   private static final int STOPPED = 0;
   private static final int FAILED = 1;
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_LOGGED_PARTITIONS = 10;
 
   private ForegroundNode() {}
 
@@ -55,13 +55,13 @@ final class ForegroundNode {
     }
     NodeWatch watch = new NodeWatch();
     Node node = start(world, all, watch).node();
-    stopWithTheProcess(node);
+    stopNodeOnJvmShutdown(node);
     if (Boolean.getBoolean("barnabas.stops.with.input")) {
-      stopWithTheInput();
+      exitWhenStdinCloses();
     }
     if (node.awaitReady()) {
       warnOfOfflinePartitions(node);
-      KafkaBeans.registerIfRead(world, node.nodeId(), watch);
+      KafkaBeans.registerIfAgentPresent(world, node.nodeId(), watch);
       System.out.println(readyLine(node, all));
       System.out.flush();
     }
@@ -116,7 +116,7 @@ final class ForegroundNode {
       Node node = null;
       try {
         node = Node.start(world, settings, watch);
-        console.started();
+        console.logAddresses();
         return new Started(node, console);
       } finally {
         if (node == null) {
@@ -132,7 +132,7 @@ final class ForegroundNode {
    * Stops the node before the process ends. The exit code is then 0, not that of the signal: a node
    * that stops on request has not failed.
    */
-  private static void stopWithTheProcess(Node node) {
+  private static void stopNodeOnJvmShutdown(Node node) {
     Runnable stop =
         () -> {
           node.close();
@@ -144,7 +144,7 @@ final class ForegroundNode {
   /**
    * Stops the node when its standard input ends, so that it does not outlive its parent process.
    */
-  private static void stopWithTheInput() {
+  private static void exitWhenStdinCloses() {
     Thread reader =
         new Thread(
             () -> {
@@ -164,9 +164,9 @@ final class ForegroundNode {
 
   private static void warnOfOfflinePartitions(Node node) {
     Map<?, String> offline = node.offlinePartitions();
-    offline.values().stream().limit(MOST_NAMED).forEach(LOG::warn);
-    if (offline.size() > MOST_NAMED) {
-      LOG.warn("{} more partitions are offline.", offline.size() - MOST_NAMED);
+    offline.values().stream().limit(MAX_LOGGED_PARTITIONS).forEach(LOG::warn);
+    if (offline.size() > MAX_LOGGED_PARTITIONS) {
+      LOG.warn("{} more partitions are offline.", offline.size() - MAX_LOGGED_PARTITIONS);
     }
   }
 

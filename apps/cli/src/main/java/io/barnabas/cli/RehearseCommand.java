@@ -99,7 +99,7 @@ final class RehearseCommand implements Callable<Integer> {
    */
   private boolean rehearseStandalone() throws IOException, InterruptedException {
     Path data = directory.resolve("data");
-    NodeSettings settings = standalone(data);
+    NodeSettings settings = standaloneSettings(data);
     ForegroundNode.Started started = ForegroundNode.start(settings);
     try (Node node = started.node()) {
       if (!node.awaitReady()) {
@@ -109,16 +109,16 @@ final class RehearseCommand implements Callable<Integer> {
       RehearsedClients clients = new RehearsedClients(bootstrap(node), directory);
       boolean isWell =
           switch (kind) {
-            case NODE -> clients.useNodeFromOutside();
-            case COMMANDS -> clients.useNode() && clients.useJson();
-            case SEVERAL -> clients.useNode() && clients.useManyPartitions();
+            case NODE -> clients.runCommandsInChildProcess();
+            case COMMANDS -> clients.runCommandsOnNode() && clients.runJsonCommands();
+            case SEVERAL -> clients.runCommandsOnNode() && clients.produceToManyPartitions();
           };
       if (kind != Kind.COMMANDS) {
         scrape(started.console().address().orElseThrow());
         copy(data, directory.resolve("crashed"));
       }
       return isWell
-          && (kind != Kind.NODE || clients.load(RehearsedClients.NODE_TOPIC, loadSeconds));
+          && (kind != Kind.NODE || clients.generateLoad(RehearsedClients.NODE_TOPIC, loadSeconds));
     }
   }
 
@@ -137,13 +137,13 @@ final class RehearseCommand implements Callable<Integer> {
   }
 
   private boolean rehearseRestarts() {
-    NodeSettings settings = standalone(directory.resolve("crashed"));
-    boolean startsAfterCrash = starts(settings);
-    boolean startsAfterStop = starts(settings);
+    NodeSettings settings = standaloneSettings(directory.resolve("crashed"));
+    boolean startsAfterCrash = startAndStopNode(settings);
+    boolean startsAfterStop = startAndStopNode(settings);
     return startsAfterCrash && startsAfterStop;
   }
 
-  private static boolean starts(NodeSettings settings) {
+  private static boolean startAndStopNode(NodeSettings settings) {
     try (Node node = ForegroundNode.start(settings).node()) {
       return node.awaitReady();
     }
@@ -172,7 +172,7 @@ final class RehearseCommand implements Callable<Integer> {
     return "127.0.0.1:" + node.addresses().getFirst().getPort();
   }
 
-  private static NodeSettings standalone(Path data) {
+  private static NodeSettings standaloneSettings(Path data) {
     return settings("listeners=PLAINTEXT://127.0.0.1:0", "log.dirs=" + data);
   }
 
@@ -189,8 +189,8 @@ final class RehearseCommand implements Callable<Integer> {
     try (RehearsedCluster cluster = new RehearsedCluster(threads, directory)) {
       RehearsedClients clients = new RehearsedClients(cluster.bootstrap(), directory);
       return cluster.awaitReady()
-          && clients.useCluster()
-          && clients.load(RehearsedClients.CLUSTER_TOPIC, loadSeconds)
+          && clients.runCommandsOnCluster()
+          && clients.generateLoad(RehearsedClients.CLUSTER_TOPIC, loadSeconds)
           && cluster.restartEachNode(clients);
     }
   }

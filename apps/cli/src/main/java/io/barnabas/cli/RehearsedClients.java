@@ -30,13 +30,13 @@ record RehearsedClients(String bootstrap, Path directory) {
   private static final int MANY_PARTITIONS = 300;
 
   /**
-   * Runs the client commands in the child process that {@link #useNodeFromOutside} starts. The
+   * Runs the client commands in the child process that {@link #runCommandsInChildProcess} starts. The
    * arguments are the bootstrap address and the working directory.
    */
   static void main(String[] arguments) throws IOException {
     Locale.setDefault(Locale.ROOT);
     RehearsedClients clients = new RehearsedClients(arguments[0], Path.of(arguments[1]));
-    boolean isWell = clients.useNode() && clients.useManyPartitions();
+    boolean isWell = clients.runCommandsOnNode() && clients.produceToManyPartitions();
     Runtime.getRuntime().exit(isWell ? 0 : 1);
   }
 
@@ -44,20 +44,20 @@ record RehearsedClients(String bootstrap, Path directory) {
    * Runs the client commands in a child process, so that their classes stay out of this process's
    * AOT cache.
    */
-  boolean useNodeFromOutside() throws IOException, InterruptedException {
-    return runOutside(RehearsedClients.class, bootstrap, directory.toString());
+  boolean runCommandsInChildProcess() throws IOException, InterruptedException {
+    return runInChildJvm(RehearsedClients.class, bootstrap, directory.toString());
   }
 
   /**
    * Produces and consumes on the topic for the given time, from a child process, so that this JVM's
    * JIT profile covers only node code. Returns whether the load succeeded.
    */
-  boolean load(String topic, int seconds) throws IOException, InterruptedException {
+  boolean generateLoad(String topic, int seconds) throws IOException, InterruptedException {
     return seconds == 0
-        || runOutside(RehearsedLoad.class, bootstrap, topic, Integer.toString(seconds));
+        || runInChildJvm(RehearsedLoad.class, bootstrap, topic, Integer.toString(seconds));
   }
 
-  private static boolean runOutside(Class<?> entry, String... arguments)
+  private static boolean runInChildJvm(Class<?> entry, String... arguments)
       throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
@@ -80,8 +80,8 @@ record RehearsedClients(String bootstrap, Path directory) {
     return process.start().waitFor() == 0;
   }
 
-  boolean useNode() throws IOException {
-    String lines = lines();
+  boolean runCommandsOnNode() throws IOException {
+    String lines = writeInputFile();
     String topic = NODE_TOPIC;
     return run(
         List.of("--help"),
@@ -104,19 +104,19 @@ record RehearsedClients(String bootstrap, Path directory) {
    * Creates a topic with many partitions and produces to it, so that a restart has a large journal
    * to recover. Used only when training for a node.
    */
-  boolean useManyPartitions() throws IOException {
+  boolean produceToManyPartitions() throws IOException {
     return run(
         List.of("topics", "create", "wide", "-p", Integer.toString(MANY_PARTITIONS)),
-        List.of("produce", "wide", lines(), "-k", ":"));
+        List.of("produce", "wide", writeInputFile(), "-k", ":"));
   }
 
   /**
    * Runs the commands that read or write JSON, and the diagnosis commands. Used only when training
    * the commands' AOT cache, because these classes would increase an idle node's memory.
    */
-  boolean useJson() throws IOException {
+  boolean runJsonCommands() throws IOException {
     return run(
-        List.of("produce", NODE_TOPIC, lines(), "--json"),
+        List.of("produce", NODE_TOPIC, writeInputFile(), "--json"),
         List.of("consume", NODE_TOPIC, "--json", "--from", "-10"),
         List.of("explain", "topic", NODE_TOPIC),
         List.of("events", "--topic", NODE_TOPIC));
@@ -126,23 +126,23 @@ record RehearsedClients(String bootstrap, Path directory) {
    * Creates a replicated topic and runs client commands and consumer groups on it. The cluster must
    * have at least two brokers.
    */
-  boolean useCluster() throws IOException, InterruptedException {
+  boolean runCommandsOnCluster() throws IOException, InterruptedException {
     String topic = CLUSTER_TOPIC;
     return run(
             List.of("topics", "create", topic, "-p", "3", "-r", "2"),
-            List.of("produce", topic, lines()),
+            List.of("produce", topic, writeInputFile()),
             List.of("consume", topic),
             List.of("cluster", "status"),
             List.of("topics", "add-partitions", topic, "4"),
             List.of("topics", "config", "set", topic, "retention.ms=-1"))
-        && runOutside(RehearsedGroups.class, bootstrap, topic);
+        && runInChildJvm(RehearsedGroups.class, bootstrap, topic);
   }
 
   boolean isReadyToStop(int nodeId) {
     return run(List.of("cluster", "ready-to-stop", "--avoidable", Integer.toString(nodeId)));
   }
 
-  private String lines() throws IOException {
+  private String writeInputFile() throws IOException {
     String text =
         IntStream.range(0, LINES)
             .mapToObj(key -> key + ":a line of some text\n")

@@ -53,9 +53,9 @@ final class UnknownArgument {
       meant.add(path(command.getParent()) + name);
     }
     if (wrong.isUnknownOption()) {
-      addParameter(command, name, meant);
+      suggestPositionalParameter(command, name, meant);
     }
-    addCommands(command, OTHER_NAMES.getOrDefault(name, name), meant);
+    suggestCommandsNamed(command, OTHER_NAMES.getOrDefault(name, name), meant);
     if (meant.isEmpty()) {
       SimilarName.of(name, command.getSubcommands().keySet(), MAX_EDITS)
           .ifPresent(similar -> meant.add(path(command) + similar));
@@ -72,7 +72,7 @@ final class UnknownArgument {
    * Adds a suggestion if the unknown option has the name of a positional parameter. Kafka's tools
    * take options, such as --topic, where these commands take positional arguments.
    */
-  private static void addParameter(CommandLine command, String name, List<String> meant) {
+  private static void suggestPositionalParameter(CommandLine command, String name, List<String> meant) {
     String label = name.toUpperCase(Locale.ROOT);
     if (command.getCommandSpec().positionalParameters().stream()
         .anyMatch(parameter -> parameter.paramLabel().equals(label))) {
@@ -84,12 +84,12 @@ final class UnknownArgument {
    * Adds to the suggestions the full path of every subcommand with the given name, at any depth
    * below the group.
    */
-  private static void addCommands(CommandLine group, String name, List<String> meant) {
+  private static void suggestCommandsNamed(CommandLine group, String name, List<String> meant) {
     for (Map.Entry<String, CommandLine> command : group.getSubcommands().entrySet()) {
       if (command.getKey().equals(name)) {
         meant.add(path(group) + name);
       }
-      addCommands(command.getValue(), name, meant);
+      suggestCommandsNamed(command.getValue(), name, meant);
     }
   }
 

@@ -36,13 +36,13 @@ final class CatchUp {
    * Forgets which replicas have caught up. It is called while the node does not serve clients,
    * because its replicas then fall behind.
    */
-  void beginAgain() {
+  void resetProgress() {
     pending.set(Optional.empty());
   }
 
   /** Returns a sentence that says why the node has not caught up yet, or empty if it has. */
-  Optional<String> obstacle(NodeParts parts) {
-    List<TopicIdPartition> behind = behind(parts.controller().image());
+  Optional<String> reasonNotCaughtUp(NodeParts parts) {
+    List<TopicIdPartition> behind = replicasNotYetInIsr(parts.controller().image());
     if (!behind.isEmpty()) {
       return Optional.of(
           "Replicas of this node that are not in the ISR yet: %s, such as %s."
@@ -58,7 +58,7 @@ final class CatchUp {
    * Returns this node's replicas that have not rejoined the ISR yet. Partitions without a leader
    * are left out until they have one, because they wait for another node.
    */
-  List<TopicIdPartition> behind(ClusterImage image) {
+  List<TopicIdPartition> replicasNotYetInIsr(ClusterImage image) {
     return pending
         .updateAndGet(known ->
             Optional.of(

@@ -151,7 +151,7 @@ public final class Console implements AutoCloseable {
    * Called after the node has started. Logs the console's address, or that the HTTP port was in
    * use. The line waits until now, because it would distract from a failed start.
    */
-  public void started() {
+  public void logAddresses() {
     if (wanted.isPresent() && server.isEmpty()) {
       LOG.info(
           "Port {} is in use, so this node runs without metrics{}. http.listener gives it another"

@@ -26,15 +26,15 @@ final class Health {
   }
 
   /** The reason why clients should not use the node now; empty if they should. */
-  Optional<String> obstacle() {
+  Optional<String> reasonNotReady() {
     NodeWatch.State state = watch.state();
     if (state.stage() != Stage.SERVES || !state.isComplete()) {
       return Optional.of(state.sentence());
     }
-    return watch.parts().flatMap(this::obstacle);
+    return watch.parts().flatMap(this::reasonNotReady);
   }
 
-  private Optional<String> obstacle(NodeParts parts) {
+  private Optional<String> reasonNotReady(NodeParts parts) {
     if (parts.isDiskHung()) {
       return Optional.of("A disk of the node is hung.");
     }
@@ -50,20 +50,20 @@ final class Health {
    * Returns why the node is not ready or has not caught up yet, for the {@code /in-sync} probe.
    * Returns empty if it serves clients and has caught up.
    */
-  Optional<String> syncObstacle() {
-    Optional<String> obstacle = obstacle();
+  Optional<String> reasonNotInSync() {
+    Optional<String> obstacle = reasonNotReady();
     if (obstacle.isPresent()) {
-      catchUp.beginAgain();
+      catchUp.resetProgress();
       return obstacle;
     }
-    return watch.parts().flatMap(catchUp::obstacle);
+    return watch.parts().flatMap(catchUp::reasonNotCaughtUp);
   }
 
   /**
    * Returns the text of a successful {@code /ready} response, which warns if no active controller
    * is known.
    */
-  String readiness() {
+  String readyMessage() {
     boolean isLeaderless =
         watch.parts().filter(it -> it.controller().leadership().leaderId().isEmpty()).isPresent();
     return isLeaderless
@@ -73,7 +73,7 @@ final class Health {
 
   Map<String, Object> status() {
     NodeWatch.State state = watch.state();
-    Optional<String> obstacle = obstacle();
+    Optional<String> obstacle = reasonNotReady();
     Map<String, Object> status = new LinkedHashMap<>();
     status.put("node", settings.nodeId());
     status.put("state", state.stage().name().toLowerCase(Locale.ROOT));

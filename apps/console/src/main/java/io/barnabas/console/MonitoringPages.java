@@ -71,9 +71,9 @@ final class MonitoringPages implements HttpServer.Pages {
     switch (path) {
       case "/" -> reply.sendText(Reply.OK, CONTENTS);
       case "/live" -> reply.sendText(Reply.OK, "The process works.\n");
-      case "/ready" -> probe(health.obstacle(), health.readiness(), reply);
+      case "/ready" -> sendProbeResult(health.reasonNotReady(), health.readyMessage(), reply);
       case "/in-sync" ->
-          probe(health.syncObstacle(), "The node serves clients, and has caught up.", reply);
+          sendProbeResult(health.reasonNotInSync(), "The node serves clients, and has caught up.", reply);
       case "/status" ->
           reply.sendWhole(Reply.OK, Reply.JSON, (Json.of(health.status()) + "\n").getBytes(UTF_8));
       case "/metrics" -> {
@@ -86,7 +86,7 @@ final class MonitoringPages implements HttpServer.Pages {
     }
   }
 
-  private static void probe(Optional<String> obstacle, String otherwise, Reply reply)
+  private static void sendProbeResult(Optional<String> obstacle, String otherwise, Reply reply)
       throws IOException {
     reply.sendText(
         obstacle.isPresent() ? Reply.UNAVAILABLE : Reply.OK, obstacle.orElse(otherwise) + "\n");

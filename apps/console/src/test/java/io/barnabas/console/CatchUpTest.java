@@ -145,10 +145,10 @@ class CatchUpTest {
       withFollower(_ -> addFollower(leader));
       ClusterImage image = leader.parts().controller().image();
       CatchUp second = new CatchUp(ConsoleSettings.CATALOG.parse(Map.of("node.id", "2")));
-      assertThat(second.behind(led(image, -1, 1))).isEmpty();
-      assertThat(second.behind(led(image, 1, 1))).hasSize(1);
-      assertThat(second.behind(led(image, 1, 1, 2))).isEmpty();
-      assertThat(second.behind(led(image, 1, 1))).isEmpty();
+      assertThat(second.replicasNotYetInIsr(led(image, -1, 1))).isEmpty();
+      assertThat(second.replicasNotYetInIsr(led(image, 1, 1))).hasSize(1);
+      assertThat(second.replicasNotYetInIsr(led(image, 1, 1, 2))).isEmpty();
+      assertThat(second.replicasNotYetInIsr(led(image, 1, 1))).isEmpty();
     });
   }
 

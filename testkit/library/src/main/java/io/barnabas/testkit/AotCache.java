@@ -88,7 +88,7 @@ final class AotCache {
       return;
     }
     Path directory = Path.of(file + ".work");
-    if (!claim(directory.toFile())) {
+    if (!tryLockDirectory(directory.toFile())) {
       return;
     }
     Workspace workspace = new Workspace(directory);
@@ -106,7 +106,7 @@ final class AotCache {
    * Tries to acquire the lock among JVMs for building the AOT cache, by creating the directory. A
    * stale directory, such as after a power failure, is taken over.
    */
-  private static boolean claim(File directory) {
+  private static boolean tryLockDirectory(File directory) {
     long nowMs = System.currentTimeMillis();
     return directory.mkdir()
         || (nowMs - directory.lastModified() > 3 * STEP_LIMIT.toMillis()
@@ -120,7 +120,7 @@ final class AotCache {
       try {
         maker.join(EXIT_WAIT_MS);
         if (maker.isAlive()) {
-          failed("it took too long. -D" + PROPERTY + "=first waits for it");
+          recordFailedAttempt("it took too long. -D" + PROPERTY + "=first waits for it");
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -140,14 +140,14 @@ final class AotCache {
       for (Layout.Member member : Layout.write(directory, nodes, ports, Map.of(), false)) {
         rehearsal.add(member.settings().toString());
       }
-      step(workspace, rehearsal.toArray(String[]::new));
+      runTrainingJvm(workspace, rehearsal.toArray(String[]::new));
       Path made = directory.resolve("cache");
-      step(workspace, "-XX:AOTMode=create", recording, "-XX:AOTCache=" + made);
+      runTrainingJvm(workspace, "-XX:AOTMode=create", recording, "-XX:AOTCache=" + made);
       Files.move(made, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (InterruptedException e) {
       throw TestClusterException.of(e);
     } catch (IOException | TestClusterException e) {
-      failed(e.toString());
+      recordFailedAttempt(e.toString());
     }
   }
 
@@ -158,7 +158,7 @@ final class AotCache {
     return Path.of(file + ".attempts");
   }
 
-  private void failed(String reason) {
+  private void recordFailedAttempt(String reason) {
     System.err.println("Barnabas's nodes will start without an AOT cache: " + reason);
     try {
       Files.writeString(attempts(), "x", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -171,7 +171,7 @@ final class AotCache {
    * Runs one JVM that records or creates the AOT cache. It has normal priority, because a lower one
    * would starve it on a busy machine, which gains most from the cache.
    */
-  private void step(Workspace workspace, String... arguments) {
+  private void runTrainingJvm(Workspace workspace, String... arguments) {
     List<String> command = installation.java(workspace, PORTABLE, arguments);
     workspace.run(command, STEP_LIMIT).check("make the cache");
   }

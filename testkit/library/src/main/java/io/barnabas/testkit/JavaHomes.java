@@ -35,7 +35,7 @@ final class JavaHomes {
   static Path find() throws IOException {
     String chosen = System.getProperty(PROPERTY);
     if (chosen != null) {
-      if (!fits(Path.of(chosen))) {
+      if (!isSupportedJavaHome(Path.of(chosen))) {
         throw new TestClusterException(
             "Set %s to the home of Java %s or newer, not %s.".formatted(PROPERTY, NEEDED, chosen));
       }
@@ -47,7 +47,7 @@ final class JavaHomes {
 
   static Path firstOf(List<Path> homes) throws IOException {
     for (Path home : homes) {
-      if (fits(home)) {
+      if (isSupportedJavaHome(home)) {
         return home.toRealPath();
       }
     }
@@ -87,7 +87,7 @@ final class JavaHomes {
     return homes;
   }
 
-  private static boolean fits(Path home) throws IOException {
+  private static boolean isSupportedJavaHome(Path home) throws IOException {
     Path release = home.resolve("release");
     if (!Files.isReadable(release) || !Files.isExecutable(home.resolve("bin/java"))) {
       return false;

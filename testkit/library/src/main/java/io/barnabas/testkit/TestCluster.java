@@ -229,7 +229,7 @@ public final class TestCluster implements AutoCloseable {
     try {
       callAny(words);
     } catch (TestClusterException e) {
-      throw explained(e, () -> explain("group", group));
+      throw withDiagnosticsOnTimeout(e, () -> explain("group", group));
     }
   }
 
@@ -271,7 +271,7 @@ public final class TestCluster implements AutoCloseable {
     return "barnabas explain " + subject + ":\n" + workspace.run(command, EXPLAIN_TIMEOUT).output();
   }
 
-  private static TestClusterException explained(
+  private static TestClusterException withDiagnosticsOnTimeout(
       TestClusterException failure, Supplier<String> more) {
     return failure.getCause() instanceof TimeoutException cause
         ? new TestClusterException(failure.getMessage() + "\n" + more.get(), cause)
@@ -309,9 +309,9 @@ public final class TestCluster implements AutoCloseable {
 
   private void awaitJoined(List<TestNode> members) {
     try {
-      members.forEach(node -> node.life().call(startTimeout(), "check-brokers", ids(members)));
+      members.forEach(node -> node.nodeProcess().call(startTimeout(), "check-brokers", ids(members)));
     } catch (TestClusterException e) {
-      throw explained(e, this::logs);
+      throw withDiagnosticsOnTimeout(e, this::logs);
     }
   }
 

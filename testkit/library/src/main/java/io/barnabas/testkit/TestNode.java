@@ -14,7 +14,7 @@ public final class TestNode {
   private final FaultHistory history;
   private final Layout.Member member;
   private final List<String> command;
-  private volatile NodeProcess life;
+  private volatile NodeProcess nodeProcess;
   private volatile boolean isPaused;
   private volatile boolean isIsolated;
   private volatile boolean hasFaults;
@@ -30,7 +30,7 @@ public final class TestNode {
     this.history = history;
     this.member = member;
     this.command = command;
-    life = NodeProcess.start(workspace, member, command);
+    nodeProcess = NodeProcess.start(workspace, member, command);
   }
 
   /** The node's id, from 1. */
@@ -50,21 +50,21 @@ public final class TestNode {
 
   /** Whether the node's process exists, even if it is paused. */
   public boolean isRunning() {
-    return life.process().isAlive();
+    return nodeProcess.process().isAlive();
   }
 
   /** Ends the node with SIGKILL. Its data stays. */
   public void kill() {
-    Workspace.awaitEnd(life.process().destroyForcibly());
-    injected("kill()");
+    Workspace.awaitEnd(nodeProcess.process().destroyForcibly());
+    recordInjectedFault("kill()");
   }
 
   /** Ends the node with a controlled shutdown, which first hands over its leaderships. */
   public void stop() {
     if (isRunning()) {
       resume();
-      injected("stop()");
-      life.stop(cluster.startTimeout());
+      recordInjectedFault("stop()");
+      nodeProcess.stop(cluster.startTimeout());
     }
   }
 
@@ -81,7 +81,7 @@ public final class TestNode {
   public void pause() {
     signal("STOP");
     isPaused = true;
-    injected("pause()");
+    recordInjectedFault("pause()");
   }
 
   /** Lets a paused node go on. */
@@ -96,14 +96,14 @@ public final class TestNode {
   /** Closes all connections of clients, also new ones. The node keeps its leaderships. */
   public void cutClients() {
     call("cut-clients");
-    injected("cutClients()");
+    recordInjectedFault("cutClients()");
   }
 
   /** Closes all connections with clients and other nodes, also new ones. */
   public void isolate() {
     call("isolate");
     isIsolated = true;
-    injected("isolate()");
+    recordInjectedFault("isolate()");
   }
 
   /** Delays each write to a client. A large response or a TLS handshake has several. */
@@ -112,7 +112,7 @@ public final class TestNode {
       throw new IllegalArgumentException("The delay must not be negative.");
     }
     call("delay", delay.toNanos());
-    injected("delayResponses(%s ms)".formatted(delay.toMillis()));
+    recordInjectedFault("delayResponses(%s ms)".formatted(delay.toMillis()));
   }
 
   /**
@@ -124,7 +124,7 @@ public final class TestNode {
    */
   public void failNextRequests(String api, int count, String error) {
     call("fail", api, count, error);
-    injected("failNextRequests(%s, %s, %s)".formatted(api, count, error));
+    recordInjectedFault("failNextRequests(%s, %s, %s)".formatted(api, count, error));
   }
 
   /**
@@ -136,7 +136,7 @@ public final class TestNode {
    */
   public void dropNextResponses(String api, int count) {
     call("drop", api, count);
-    injected("dropNextResponses(%s, %s)".formatted(api, count));
+    recordInjectedFault("dropNextResponses(%s, %s)".formatted(api, count));
   }
 
   /**
@@ -147,7 +147,7 @@ public final class TestNode {
     call("check-faults");
   }
 
-  private void injected(String fault) {
+  private void recordInjectedFault(String fault) {
     hasFaults = true;
     history.add(id(), fault);
   }
@@ -168,9 +168,9 @@ public final class TestNode {
     }
     if (isRunning()) {
       resume();
-      life.call(cluster.startTimeout(), "heal");
+      nodeProcess.call(cluster.startTimeout(), "heal");
     } else {
-      life = NodeProcess.start(workspace, member, command);
+      nodeProcess = NodeProcess.start(workspace, member, command);
       isPaused = false;
     }
     isIsolated = false;
@@ -184,15 +184,15 @@ public final class TestNode {
     return member;
   }
 
-  NodeProcess life() {
-    return life;
+  NodeProcess nodeProcess() {
+    return nodeProcess;
   }
 
   String call(Object... words) {
     if (!isRunning() || isPaused) {
       throw new TestClusterException(this + " takes no commands: heal it first.");
     }
-    return life.call(cluster.timeout(), words);
+    return nodeProcess.call(cluster.timeout(), words);
   }
 
   /**
@@ -203,7 +203,7 @@ public final class TestNode {
     if (!isRunning()) {
       throw new TestClusterException(this + " has no process: restart it first.");
     }
-    List<String> kill = List.of("/bin/sh", "-c", "kill -s " + name + " " + life.process().pid());
+    List<String> kill = List.of("/bin/sh", "-c", "kill -s " + name + " " + nodeProcess.process().pid());
     workspace.run(kill, cluster.startTimeout()).check("signal node " + id());
   }
 

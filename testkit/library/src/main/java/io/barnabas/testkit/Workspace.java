@@ -76,9 +76,9 @@ final class Workspace implements AutoCloseable {
       }
       Process process = builder.start();
       processes.add(process);
-      tellReaper();
+      sendLivePidsToReaper();
       // Remove the process from the cleanup list when it exits, because its ID may be reused.
-      CompletableFuture<?> unused = process.onExit().thenRun(this::tellReaper);
+      CompletableFuture<?> unused = process.onExit().thenRun(this::sendLivePidsToReaper);
       return process;
     } finally {
       lock.unlock();
@@ -105,7 +105,7 @@ final class Workspace implements AutoCloseable {
     }
   }
 
-  private void tellReaper() {
+  private void sendLivePidsToReaper() {
     lock.lock();
     try {
       processes.removeIf(process -> !process.isAlive());
@@ -142,7 +142,7 @@ final class Workspace implements AutoCloseable {
       isClosed = true;
       processes.forEach(Process::destroyForcibly);
       processes.forEach(Workspace::awaitEnd);
-      tellReaper();
+      sendLivePidsToReaper();
       toReaper.close();
       if (awaitEnd(reaper) != 0) {
         throw new TestClusterException(directory + " could not be deleted.");

@@ -53,7 +53,7 @@ class NodeFaultsTest {
   void exactlyTheNextRequestsFailAndAreNotCarriedOut() throws Exception {
     node.failNextRequests("Produce", 2, "NOT_ENOUGH_REPLICAS");
     for (int left = 2; left > 0; left--) {
-      assertThat(node.life().send("check-faults").get().text()).contains(left + " Produce request");
+      assertThat(node.nodeProcess().send("check-faults").get().text()).contains(left + " Produce request");
       assertThatThrownBy(() -> Clients.write(withoutRetries(), "errors", "refused"))
           .hasCauseInstanceOf(NotEnoughReplicasException.class);
     }
@@ -134,10 +134,10 @@ class NodeFaultsTest {
       consumer.subscribe(List.of("lag"));
       assertThat(consumer.poll(Duration.ofMinutes(1))).hasSize(1);
       cluster.awaitStableGroup("a group", 1);
-      assertThat(node.life().send("check-lag", "a group").get().text())
+      assertThat(node.nodeProcess().send("check-lag", "a group").get().text())
           .endsWith(" is 1: no commit for lag-0.");
-      assertThat(node.life().send("check-stable", "a group", 2).get().text()).endsWith("1 member.");
-      assertThat(node.life().send("check-isr", 2).get().text()).startsWith("Node 1 is not in sync");
+      assertThat(node.nodeProcess().send("check-stable", "a group", 2).get().text()).endsWith("1 member.");
+      assertThat(node.nodeProcess().send("check-isr", 2).get().text()).startsWith("Node 1 is not in sync");
       assertThat(cluster.explain("group", "a group")).contains("a group", "problem");
       consumer.commitSync();
       cluster.awaitNoLag("a group");

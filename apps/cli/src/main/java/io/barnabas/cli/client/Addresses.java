@@ -77,7 +77,7 @@ record Addresses(List<String> all) {
     BlockingQueue<Found> results = new LinkedBlockingQueue<>();
     for (int i = 0; i < targets.size(); i++) {
       int index = i;
-      Thread.ofVirtual().start(() -> results.add(look(index, targets.get(index), speaksTls)));
+      Thread.ofVirtual().start(() -> results.add(probeAddress(index, targets.get(index), speaksTls)));
     }
     Map<Integer, String> problems = new TreeMap<>();
     boolean isSomethingThere = false;
@@ -100,7 +100,7 @@ record Addresses(List<String> all) {
             + " --bootstrap.");
   }
 
-  private static Found look(int index, InetSocketAddress target, boolean speaksTls) {
+  private static Found probeAddress(int index, InetSocketAddress target, boolean speaksTls) {
     if (target.isUnresolved()) {
       return new Found(index, target, Optional.empty(), "the host is unknown");
     }

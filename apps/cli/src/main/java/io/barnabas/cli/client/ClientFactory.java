@@ -192,13 +192,13 @@ public final class ClientFactory {
    * Finds a bootstrap node that accepts connections, and returns a client that sends its requests
    * to that node.
    */
-  public NodeProbe askedNode() {
+  public NodeProbe probeReachableNode() {
     Deadline deadline = Deadline.ofThisProcess();
     List<String> left = new ArrayList<>(addresses().all());
     while (true) {
       Addresses.Found found = new Addresses(left).awaitBroker(file().protocol().endsWith("SSL"));
       NodeProbe probe =
-          new NodeProbe(found.address(), found.port().orElseThrow(), unchecked(), deadline);
+          new NodeProbe(found.address(), found.port().orElseThrow(), configWithoutBrokerCheck(), deadline);
       // With TLS or SASL, only a handshake shows whether a node is usable.
       if (left.size() == 1
           || file().protocol().equals("PLAINTEXT")
@@ -221,7 +221,7 @@ public final class ClientFactory {
 
   /** Creates a client that sends requests directly to specific nodes. The caller must close it. */
   public NodeClient nodeClient() {
-    return new NodeClient(unchecked(), true);
+    return new NodeClient(configWithoutBrokerCheck(), true);
   }
 
   /**
@@ -229,7 +229,7 @@ public final class ClientFactory {
    * nodes. The caller must close it.
    */
   public NodeClient nodeClient(String clientId) {
-    Properties config = unchecked();
+    Properties config = configWithoutBrokerCheck();
     config.put("client.id", clientId);
     return new NodeClient(config, true);
   }
@@ -251,15 +251,15 @@ public final class ClientFactory {
    * Creates a client for the nodes' diagnostic reports without first checking that a broker is
    * reachable, for commands that may never use it.
    */
-  public Reports uncheckedReports() {
-    return new Reports(unchecked());
+  public Reports reportsWithoutBrokerCheck() {
+    return new Reports(configWithoutBrokerCheck());
   }
 
   /**
    * Appends the user's {@code --bootstrap} and {@code --client-config} options to a suggested
    * command, so that it reaches the same cluster.
    */
-  public ShellCommand withOptions(ShellCommand command) {
+  public ShellCommand withConnectionOptions(ShellCommand command) {
     ShellCommand addressed = bootstrap == null ? command : command.option("-b", bootstrap);
     return clientConfig == null ? addressed : addressed.option("--client-config", clientConfig);
   }
@@ -267,13 +267,13 @@ public final class ClientFactory {
   private Properties adminConfig() {
     Properties config = config();
     // The admin client rejects a request.timeout.ms that is greater than default.api.timeout.ms.
-    int callMs = millis(CALL_LIMIT, Math.max(CALL_LIMIT_MS, millis(REQUEST_LIMIT, 0)));
+    int callMs = millisSetting(CALL_LIMIT, Math.max(CALL_LIMIT_MS, millisSetting(REQUEST_LIMIT, 0)));
     config.putIfAbsent(CALL_LIMIT, Integer.toString(callMs));
     config.putIfAbsent(REQUEST_LIMIT, Integer.toString(Math.min(REQUEST_LIMIT_MS, callMs)));
     return config;
   }
 
-  private int millis(String name, int otherwise) {
+  private int millisSetting(String name, int otherwise) {
     String value = file().settings().get(name);
     return value == null
         ? otherwise
@@ -322,7 +322,7 @@ public final class ClientFactory {
    */
   private Properties config() {
     awaitBroker();
-    return unchecked();
+    return configWithoutBrokerCheck();
   }
 
   /** Whether the clients resolve references such as {@code ${file:/path:key}}. */
@@ -335,7 +335,7 @@ public final class ClientFactory {
     return file().protocol().startsWith("SASL");
   }
 
-  private Properties unchecked() {
+  private Properties configWithoutBrokerCheck() {
     Properties config = new Properties();
     config.putAll(file().settings());
     config.put("bootstrap.servers", servers());
@@ -346,7 +346,7 @@ public final class ClientFactory {
   }
 
   /** How long a client may take to close. */
-  public static Duration closeLimit() {
+  public static Duration closeTimeout() {
     return Duration.ofSeconds(2);
   }
 }

@@ -72,7 +72,7 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
     new ClientValues(file, entries).check();
     entries.forEach((name, entry) -> given.put(name, entry.value().strip()));
     given.computeIfPresent(PROTOCOL, (_, protocol) -> protocol.toUpperCase(Locale.ROOT));
-    List<String> warnings = typos(file, given.keySet());
+    List<String> warnings = checkMisspelledNames(file, given.keySet());
     if (!given.containsKey(PROTOCOL)
         && given.keySet().stream().anyMatch(name -> name.matches("(ssl|sasl)\\..*"))) {
       warnings.add(
@@ -102,7 +102,7 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
     }
   }
 
-  private static List<String> typos(Path file, Set<String> names) {
+  private static List<String> checkMisspelledNames(Path file, Set<String> names) {
     Set<String> known = new HashSet<>(LibrdkafkaSettings.NAMES);
     known.addAll(AdminClientConfig.configNames());
     Set<String> unknown = new TreeSet<>(names);

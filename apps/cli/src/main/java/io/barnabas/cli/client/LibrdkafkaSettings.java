@@ -101,10 +101,10 @@ final class LibrdkafkaSettings {
     settings.put(
         "sasl.jaas.config",
         "%s required username=%s password=%s;"
-            .formatted(module.getName(), quoted("sasl.username"), quoted("sasl.password")));
+            .formatted(module.getName(), quotedValueOf("sasl.username"), quotedValueOf("sasl.password")));
   }
 
-  private String quoted(String name) {
+  private String quotedValueOf(String name) {
     String value =
         get(name)
             .orElseThrow(() ->

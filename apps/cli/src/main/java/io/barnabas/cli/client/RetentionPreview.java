@@ -46,7 +46,7 @@ public record RetentionPreview(Admin admin, Reports reports) {
    * Returns whether any of the topic or broker settings being set or removed affects which records
    * are retained.
    */
-  public static boolean concerns(Map<String, String> set, Collection<String> unset) {
+  public static boolean affectsRetention(Map<String, String> set, Collection<String> unset) {
     return Stream.concat(set.keySet().stream(), unset.stream())
         .anyMatch(
             name -> name.equals(TIERED) || INHERITED.contains(name.replaceFirst("^log\\.", "")));
@@ -56,19 +56,19 @@ public record RetentionPreview(Admin admin, Reports reports) {
    * Returns sentences that describe the records that this change of a topic's settings would
    * delete. Throws if the change is invalid.
    */
-  public List<String> ofTopic(String topic, Map<String, String> set, List<String> unset) {
+  public List<String> previewTopicChange(String topic, Map<String, String> set, List<String> unset) {
     ResourceSettings.ofTopic(topic).validate(admin, set, unset);
-    return withWarnings(losses(topic, set, unset), set);
+    return withWarnings(describeDeletedRecords(topic, set, unset), set);
   }
 
   /**
    * Returns sentences that describe the records that this change of broker settings would delete in
    * the topics that inherit them. Throws if the change is invalid.
    */
-  public List<String> ofNodes(ResourceSettings nodes, Map<String, String> set, List<String> unset) {
+  public List<String> previewBrokerChange(ResourceSettings nodes, Map<String, String> set, List<String> unset) {
     nodes.validate(admin, set, unset);
     List<String> losses = new ArrayList<>();
-    alike().forEach((kind, topics) -> losses.addAll(inheritedLosses(kind, topics, set, unset)));
+    topicsByRetentionOverrides().forEach((kind, topics) -> losses.addAll(inheritedLosses(kind, topics, set, unset)));
     return withWarnings(losses, set);
   }
 
@@ -82,16 +82,16 @@ public record RetentionPreview(Admin admin, Reports reports) {
    * Groups all topics by their own overrides of the retention settings, so that one topic can be
    * previewed on behalf of its group.
    */
-  private Map<Map<String, String>, List<String>> alike() {
+  private Map<Map<String, String>, List<String>> topicsByRetentionOverrides() {
     Map<Map<String, String>, List<String>> alike = new LinkedHashMap<>();
     TopicConfigs.read(admin, Blocking.await(admin.listTopics().names()))
         .byTopic()
         .forEach((topic, config) ->
-            alike.computeIfAbsent(own(config), _ -> new ArrayList<>()).add(topic));
+            alike.computeIfAbsent(retentionOverrides(config), _ -> new ArrayList<>()).add(topic));
     return alike;
   }
 
-  private static Map<String, String> own(Config config) {
+  private static Map<String, String> retentionOverrides(Config config) {
     Map<String, String> own = new TreeMap<>();
     for (String name : INHERITED) {
       Optional.ofNullable(config.get(name))
@@ -114,11 +114,11 @@ public record RetentionPreview(Admin admin, Reports reports) {
       }
     }
     List<String> ofFirst =
-        after.isEmpty() ? List.of() : losses(topics.getFirst(), after, List.of());
+        after.isEmpty() ? List.of() : describeDeletedRecords(topics.getFirst(), after, List.of());
     losses.addAll(ofFirst);
     if (!ofFirst.isEmpty()) {
       int counted = Math.min(topics.size(), MAX_COUNTED);
-      topics.subList(1, counted).forEach(it -> losses.addAll(losses(it, after, List.of())));
+      topics.subList(1, counted).forEach(it -> losses.addAll(describeDeletedRecords(it, after, List.of())));
       if (counted < topics.size()) {
         losses.add(
             "The same rule deletes records that are not counted here, of %s."
@@ -133,7 +133,7 @@ public record RetentionPreview(Admin admin, Reports reports) {
    * it returns a warning instead of throwing, because an operator must still be able to shorten
    * retention, such as when a disk is full.
    */
-  private List<String> losses(String topic, Map<String, String> set, List<String> unset) {
+  private List<String> describeDeletedRecords(String topic, Map<String, String> set, List<String> unset) {
     try {
       return SettingsChange.plan(admin, reports, topic, set, unset).losses().stream()
           .map(loss -> topic + ": " + loss)

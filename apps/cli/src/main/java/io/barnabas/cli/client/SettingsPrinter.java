@@ -12,7 +12,7 @@ public record SettingsPrinter(ResourceSettings settings, Admin admin, Output out
   /**
    * Prints the named settings with their values and sources, or all settings if no name is given.
    */
-  public void get(List<String> wanted, boolean onlyOwn) {
+  public void printNamed(List<String> wanted, boolean onlyOwn) {
     print(settings.describe(admin, wanted, onlyOwn));
   }
 

@@ -25,7 +25,7 @@ final class BalancerCommands {
 
     abstract BalancerView send(BalancerControl balancer);
 
-    abstract String outcome(BalancerView after);
+    abstract String describeOutcome(BalancerView after);
 
     @Override
     protected final void run(ClientFactory cluster, Output out) {
@@ -36,11 +36,11 @@ final class BalancerCommands {
       }
       try (Reports reports = cluster.reports()) {
         BalancerView after = send(new BalancerControl(reports));
-        out.show(after, outcome(after));
+        out.show(after, describeOutcome(after));
       }
     }
 
-    static String stillRunning(BalancerView view) {
+    static String runningMovesSentence(BalancerView view) {
       return view.running() == 0
           ? ""
           : " %s still running.".formatted(Amounts.countIs(view.running(), "move"));
@@ -55,8 +55,8 @@ final class BalancerCommands {
     }
 
     @Override
-    String outcome(BalancerView after) {
-      return "The balancer is paused." + stillRunning(after);
+    String describeOutcome(BalancerView after) {
+      return "The balancer is paused." + runningMovesSentence(after);
     }
   }
 
@@ -68,7 +68,7 @@ final class BalancerCommands {
     }
 
     @Override
-    String outcome(BalancerView after) {
+    String describeOutcome(BalancerView after) {
       return "The balancer is resumed. balancer.mode is %s.".formatted(after.mode());
     }
   }
@@ -85,9 +85,9 @@ final class BalancerCommands {
     }
 
     @Override
-    String outcome(BalancerView after) {
+    String describeOutcome(BalancerView after) {
       return "The moves are cancelled, and the balancer is paused.%s %s"
-          .formatted(stillRunning(after), BalancerText.sentence(BalancerText.resumeStep()));
+          .formatted(runningMovesSentence(after), BalancerText.sentence(BalancerText.resumeStep()));
     }
   }
 
@@ -117,7 +117,7 @@ final class BalancerCommands {
     }
 
     @Override
-    String outcome(BalancerView after) {
+    String describeOutcome(BalancerView after) {
       return after
           .maintenanceOf(node)
           .map(BalancerText::describeMaintenance)

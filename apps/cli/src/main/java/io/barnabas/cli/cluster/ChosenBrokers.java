@@ -39,7 +39,7 @@ final class ChosenBrokers {
   /**
    * Returns the IDs of the selected brokers, and throws if one is not registered in the cluster.
    */
-  List<Integer> registered(Admin admin) {
+  List<Integer> registeredIds(Admin admin) {
     List<Integer> ids = ids(admin);
     List<Integer> known = Brokers.ids(admin);
     for (int id : ids) {

@@ -81,9 +81,9 @@ final class ClusterConfig extends CommandGroup {
         ClientFactory cluster, Map<String, String> set, List<String> unset, Output out) {
       try (Admin admin = cluster.admin()) {
         ResourceSettings nodes = settings(admin);
-        if (RetentionPreview.concerns(set, unset) && confirmation.isNeeded(out)) {
+        if (RetentionPreview.affectsRetention(set, unset) && confirmation.isNeeded(out)) {
           try (Reports reports = cluster.reports()) {
-            confirmation.ask(out, new RetentionPreview(admin, reports).ofNodes(nodes, set, unset));
+            confirmation.ask(out, new RetentionPreview(admin, reports).previewBrokerChange(nodes, set, unset));
           }
         }
         SettingsPrinter printer = new SettingsPrinter(nodes, admin, out);

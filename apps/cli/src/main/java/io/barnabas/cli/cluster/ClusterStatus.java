@@ -36,7 +36,7 @@ final class ClusterStatus extends ClientCommand {
 
   @Override
   protected void run(ClientFactory cluster, Output out) {
-    try (NodeProbe node = cluster.askedNode()) {
+    try (NodeProbe node = cluster.probeReachableNode()) {
       ClusterHealth health = ClusterHealth.read(node);
       isHealthy = health.isHealthy();
       out.show(
@@ -81,7 +81,7 @@ final class ClusterStatus extends ClientCommand {
                 Amounts.count(view.topics().size(), "topic"),
                 Amounts.count(view.partitions().size(), "partition"),
                 isLed ? "" : ", as %s knew them last".formatted(node.address())));
-    out.line(partitions(view));
+    out.line(describePartitionHealth(view));
     view.losses().sentences().forEach(out::line);
     UnsupportedRecords.finding(view.unsupportedSchemaRecords())
         .ifPresent(it -> out.line(it.what()));
@@ -95,9 +95,9 @@ final class ClusterStatus extends ClientCommand {
     view.tasks().takeoverSentence().ifPresent(out::line);
     view.tasks().failing().forEach(it -> out.line(it.what() + " " + it.why().orElseThrow()));
     view.tasks().certificates().forEach(it -> out.line(it.what()));
-    out.line(controller(view));
+    out.line(describeActiveController(view));
     view.quorum().upgrade().map(UpgradeStatus::sentence).ifPresent(out::line);
-    out.line(nodes(view));
+    out.line(nodeTable(view));
   }
 
   private static void print(Output out, TieringView tiering) {
@@ -108,7 +108,7 @@ final class ClusterStatus extends ClientCommand {
             it -> out.line(tiering.describeFailure() + " " + ErrorMessages.sentence(it.reason())));
   }
 
-  private static String partitions(ClusterView view) {
+  private static String describePartitionHealth(ClusterView view) {
     List<String> known = new ArrayList<>();
     if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
       known.add(
@@ -130,7 +130,7 @@ final class ClusterStatus extends ClientCommand {
         : "The node last heard that all partitions had a leader and all their replicas in sync.";
   }
 
-  private static String controller(ClusterView view) {
+  private static String describeActiveController(ClusterView view) {
     QuorumView quorum = view.quorum();
     if (view.activeController().isEmpty()) {
       return quorum.sentence().isEmpty()
@@ -143,7 +143,7 @@ final class ClusterStatus extends ClientCommand {
             quorum.epoch() < 0 ? "" : ", in epoch " + quorum.epoch());
   }
 
-  private static Table nodes(ClusterView view) {
+  private static Table nodeTable(ClusterView view) {
     Table table =
         new Table(
             ">NODE",

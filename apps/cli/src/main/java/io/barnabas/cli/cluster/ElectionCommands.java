@@ -32,7 +32,7 @@ final class ElectionCommands {
       })
   static final class Preferred extends ClientCommand.WithAdmin {
     private static final int NOT_ALL = 3;
-    private static final int MOST_NAMED = 10;
+    private static final int MAX_LISTED_PARTITIONS = 10;
 
     private List<LeaderElections.Refusal> refusals = List.of();
 
@@ -56,9 +56,9 @@ final class ElectionCommands {
           "The preferred leader cannot lead %s now:"
               .formatted(Amounts.count(refusals.size(), "partition")));
       refusals.stream()
-          .limit(MOST_NAMED)
+          .limit(MAX_LISTED_PARTITIONS)
           .forEach(each -> out.line("- %s: %s".formatted(each.id(), each.reason())));
-      if (refusals.size() > MOST_NAMED) {
+      if (refusals.size() > MAX_LISTED_PARTITIONS) {
         out.line("--json names all of them.");
       }
     }

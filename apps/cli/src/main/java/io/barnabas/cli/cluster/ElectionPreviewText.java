@@ -51,7 +51,7 @@ final class ElectionPreviewText {
     out.line(
         partition
             .chosenReplica()
-            .map(ElectionPreviewText::choice)
+            .map(ElectionPreviewText::describeChosenReplica)
             .or(() -> partition.refusal().map("The election would be refused. "::concat))
             .orElse("The election would fail: no replica can lead now."));
     List<Integer> ambiguous = nodes(partition, it -> it.state() == State.AMBIGUOUS_TAIL);
@@ -62,7 +62,7 @@ final class ElectionPreviewText {
     }
   }
 
-  private static String choice(Replica replica) {
+  private static String describeChosenReplica(Replica replica) {
     String takes = "The election takes node %s".formatted(replica.node());
     OptionalLong lost = replica.lostOffsets();
     if (replica.state() == State.DIRECTORY_GONE) {

@@ -50,7 +50,7 @@ final class MembershipCommands {
 
     @Override
     protected void run(ClientFactory cluster, Output out) {
-      try (NodeProbe node = cluster.askedNode()) {
+      try (NodeProbe node = cluster.probeReachableNode()) {
         StopCheck.Harm harm = isOnlyAvoidable ? StopCheck.Harm.AVOIDABLE : StopCheck.Harm.ANY;
         StopCheck.Readiness readiness = StopCheck.read(node, id, harm);
         isReady = readiness.isReady();
@@ -124,7 +124,7 @@ final class MembershipCommands {
       MoveExecutor executor =
           new MoveExecutor(
               admin, reports, throttle.bytesPerSecond(), MoveExecutor.AT_ONCE, out::progress);
-      BrokerDrain drain = BrokerDrain.run(executor, brokers.registered(admin));
+      BrokerDrain drain = BrokerDrain.run(executor, brokers.registeredIds(admin));
       out.show(
           drain,
           () -> {
@@ -159,7 +159,7 @@ final class MembershipCommands {
       try (Admin admin = cluster.admin();
           Reports reports = cluster.reports()) {
         BrokerDrain.Readiness readiness =
-            BrokerDrain.check(admin, reports, brokers.registered(admin));
+            BrokerDrain.check(admin, reports, brokers.registeredIds(admin));
         isReady = readiness.isReady();
         out.show(readiness, () -> print(readiness, cluster, out));
       }
@@ -173,7 +173,7 @@ final class MembershipCommands {
       readiness.reasons().forEach(out::line);
       out.line(
           "First run: "
-              + cluster.withOptions(ShellCommand.of("cluster drain", readiness.nodes().toArray())));
+              + cluster.withConnectionOptions(ShellCommand.of("cluster drain", readiness.nodes().toArray())));
     }
 
     @Override

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 final class TasksCommand extends ClientCommand {
   @Override
   protected void run(ClientFactory cluster, Output out) {
-    try (NodeProbe node = cluster.askedNode()) {
+    try (NodeProbe node = cluster.probeReachableNode()) {
       ClusterView view =
           ClusterHealth.read(node)
               .view()

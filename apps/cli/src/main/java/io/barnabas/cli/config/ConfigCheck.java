@@ -74,16 +74,16 @@ final class ConfigCheck implements Callable<Integer> {
     }
     return starts
         ? "A node starts with a warning, and ignores these lines. Correct or remove them: %s."
-            .formatted(numbers(lines, ConfigCheck::isUnknown))
+            .formatted(joinLineNumbers(lines, ConfigCheck::isUnknown))
         : "No node starts with this file before these lines are changed or taken out: %s."
-            .formatted(numbers(lines, line -> !line.setting().use().starts()));
+            .formatted(joinLineNumbers(lines, line -> !line.setting().use().starts()));
   }
 
   private static boolean isUnknown(Line line) {
     return line.setting().use() == Use.UNKNOWN;
   }
 
-  private static String numbers(List<Line> lines, Predicate<Line> wanted) {
+  private static String joinLineNumbers(List<Line> lines, Predicate<Line> wanted) {
     return String.join(
         ", ",
         lines.stream()

@@ -77,7 +77,7 @@ public final class StartSettings {
       warning(read).ifPresent(LOG::warn);
       return read;
     } catch (SettingsException e) {
-      throw new AdminException(refusal(e), e);
+      throw new AdminException(invalidSettingsMessage(e), e);
     }
   }
 
@@ -86,24 +86,24 @@ public final class StartSettings {
     return Map.copyOf(settings);
   }
 
-  private String refusal(SettingsException refused) {
+  private String invalidSettingsMessage(SettingsException refused) {
     String all =
         refused.refused().stream()
             .sorted(Comparator.comparingInt(one -> lines.getOrDefault(one.name(), 0)))
-            .map(one -> place(one.name()) + one.refusal())
+            .map(one -> fileAndLinePrefix(one.name()) + one.refusal())
             .collect(Collectors.joining("\n"));
     return file.isPresent() && refused.refused().size() > 1
-        ? all + "\n" + advice(file.get()) + " shows the effect of each line."
+        ? all + "\n" + configCheckCommand(file.get()) + " shows the effect of each line."
         : all;
   }
 
-  private String place(String name) {
+  private String fileAndLinePrefix(String name) {
     return file.filter(path -> lines.containsKey(name))
         .map(path -> "%s:%s: ".formatted(path, lines.get(name)))
         .orElse("");
   }
 
-  private static String advice(Path file) {
+  private static String configCheckCommand(Path file) {
     return "./barnabas config check " + file;
   }
 
@@ -119,19 +119,19 @@ public final class StartSettings {
             .filter(setting -> isSurprising(setting, read.cluster().hasQuorum()))
             .map(setting -> " %s: %s".formatted(setting.name(), setting.sentence()))
             .collect(Collectors.joining());
-    String unknown = unknown(given);
+    String unknown = unknownSettingsWarning(given);
     if (nothing.isEmpty() && others.isEmpty() && unknown.isEmpty()) {
       return Optional.empty();
     }
     String warning =
         nothing.isEmpty() ? "" : " These settings change nothing here: " + nothing + ".";
     return Optional.of(
-        (unknown + warning + others + file.map(path -> " See " + advice(path) + ".").orElse(""))
+        (unknown + warning + others + file.map(path -> " See " + configCheckCommand(path) + ".").orElse(""))
             .trim());
   }
 
   /** Names the unknown settings. Lines that may be part of a secret are named by their numbers. */
-  private String unknown(List<GivenSetting> given) {
+  private String unknownSettingsWarning(List<GivenSetting> given) {
     Map<Boolean, List<GivenSetting>> isShown =
         given.stream()
             .filter(setting -> setting.use() == Use.UNKNOWN)
@@ -142,7 +142,7 @@ public final class StartSettings {
                         || !lines.containsKey(one.name())));
     String named =
         isShown.getOrDefault(true, List.of()).stream()
-            .map(one -> " " + place(one.name()) + one.sentence())
+            .map(one -> " " + fileAndLinePrefix(one.name()) + one.sentence())
             .collect(Collectors.joining());
     String numbers =
         isShown.getOrDefault(false, List.of()).stream()

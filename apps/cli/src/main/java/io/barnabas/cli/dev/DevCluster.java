@@ -87,7 +87,7 @@ final class DevCluster {
    * @return the exit code
    */
   int run(boolean stopsOnEof) throws IOException {
-    say(
+    printLine(
         "Starting %s in %s"
             .formatted(Amounts.count(members.size(), "node"), directory.normalize()));
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
@@ -95,7 +95,7 @@ final class DevCluster {
       nodes.put(member.id(), DevNode.start(member));
     }
     console = DevConsole.start(this, DevLayout.consolePort(members));
-    say("The console is at " + console);
+    printLine("The console is at " + console);
     nodes().forEach(this::startWatching);
     if (stopsOnEof) {
       Thread.ofPlatform().daemon().name("input").start(this::stopOnEof);
@@ -115,7 +115,7 @@ final class DevCluster {
     try {
       System.in.transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
-      say("Standard input cannot be read: " + e.getMessage());
+      printLine("Standard input cannot be read: " + e.getMessage());
     }
     stopping = true;
     over.countDown();
@@ -135,7 +135,7 @@ final class DevCluster {
     changing.lock();
     try {
       DevNode old = node(id);
-      old.wake();
+      old.resumeOrKillIfPaused();
       old.stop();
       if (!stopping) {
         DevNode fresh = DevNode.start(old.member());
@@ -156,17 +156,17 @@ final class DevCluster {
     DevMember member = node.member();
     boolean started = node.awaitReady();
     if (started) {
-      say(
+      printLine(
           "Node %s is ready at %s, process %s, log output in %s"
               .formatted(member.id(), member.address(), node.pid(), member.log()));
       ready.add(member.id());
       if (ready.size() == members.size() && !hasSaidHowToUse.getAndSet(true)) {
-        sayHowToUse();
+        printConnectionDetails();
       }
     }
-    int exitCode = node.awaitEnd();
+    int exitCode = node.awaitExitCode();
     if (!stopping) {
-      say("Node %s %s".formatted(member.id(), end(node, exitCode)));
+      printLine("Node %s %s".formatted(member.id(), describeExit(node, exitCode)));
     }
     if (!node.wasToldToEnd()) {
       lost.add(member.id());
@@ -180,23 +180,23 @@ final class DevCluster {
    * Describes how a node's process ended. The last log line is quoted only if no signal killed the
    * process, because a killed process logs no reason.
    */
-  private static String end(DevNode node, int exitCode) {
+  private static String describeExit(DevNode node, int exitCode) {
     if (node.wasToldToEnd() && exitCode == STOPPED) {
       return "has stopped";
     }
     return exitCode > KILLED
         ? "was killed by signal %s; its log output is in %s"
             .formatted(exitCode - KILLED, node.member().log())
-        : "has ended with exit code %s: %s".formatted(exitCode, node.lastWords());
+        : "has ended with exit code %s: %s".formatted(exitCode, node.lastLogLine());
   }
 
-  private void sayHowToUse() {
+  private void printConnectionDetails() {
     String bootstrap = members.stream().map(DevMember::address).collect(Collectors.joining(","));
     Optional<String> registry =
         members.stream()
             .flatMap(each -> each.schemaRegistry().stream())
             .reduce((some, next) -> some + "," + next);
-    registry.ifPresent(urls -> say("The schema registry is at " + urls));
+    registry.ifPresent(urls -> printLine("The schema registry is at " + urls));
     if (isJson) {
       List<ReadyNode> all =
           members.stream()
@@ -206,12 +206,12 @@ final class DevCluster {
       System.out.println(Json.of(new Ready(bootstrap, console, registry, all)));
       System.out.flush();
     }
-    say(
+    printLine(
         "All nodes are ready: --bootstrap %s (Ctrl-C stops them%s)"
             .formatted(bootstrap, isTemporary ? " and deletes their data" : ""));
   }
 
-  private void say(String line) {
+  private void printLine(String line) {
     out.println(line);
     out.flush();
   }
@@ -221,11 +221,11 @@ final class DevCluster {
     stopping = true;
     // The lock is never released, so that no node restarts before this process halts.
     changing.lock();
-    nodes().forEach(DevNode::wake);
+    nodes().forEach(DevNode::resumeOrKillIfPaused);
     for (DevNode node : nodes()) {
       if (node.isAlive()) {
         boolean inGoodOrder = node.stop();
-        say(
+        printLine(
             "Node %s has %s"
                 .formatted(
                     node.member().id(),
@@ -233,18 +233,18 @@ final class DevCluster {
       }
     }
     if (isTemporary && exitCode == STOPPED) {
-      delete();
+      deleteClusterDirectory();
     }
     Runtime.getRuntime().halt(exitCode);
   }
 
-  private void delete() {
+  private void deleteClusterDirectory() {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }
     } catch (IOException | UncheckedIOException e) {
-      say("%s could not be deleted: %s".formatted(directory, e.getMessage()));
+      printLine("%s could not be deleted: %s".formatted(directory, e.getMessage()));
     }
   }
 }

@@ -97,7 +97,7 @@ public final class DevCommand implements Callable<Integer> {
         given == null ? Files.createTempDirectory("barnabas-dev-") : given.toAbsolutePath();
     List<DevMember> members = open(place.normalize(), nodes, first, isTemporary);
     if (isTiered) {
-      DevLayout.addStore(place.normalize(), members);
+      DevLayout.enableTieredStorage(place.normalize(), members);
     }
     if (hasSchemaRegistry) {
       members = DevLayout.addSchemaRegistry(place.normalize(), members, first.isEmpty());

@@ -47,7 +47,7 @@ final class DevLayout {
    */
   static List<DevMember> open(Path directory, OptionalInt nodes, OptionalInt port)
       throws IOException {
-    int existing = existing(directory);
+    int existing = countExistingNodes(directory);
     if (existing == 0) {
       if (Files.exists(directory.resolve(DATA_MARK))) {
         throw new InvalidArgumentException(
@@ -80,7 +80,7 @@ final class DevLayout {
     return isInRow && next <= MAX_PORT ? next : 0;
   }
 
-  private static int existing(Path directory) {
+  private static int countExistingNodes(Path directory) {
     int count = 0;
     while (Files.exists(DevMember.settings(directory, count + 1))) {
       count++;
@@ -128,7 +128,7 @@ final class DevLayout {
    * Enables tiered storage in each node's settings file, with a shared folder as the object store.
    * Files that already enable or disable it are left unchanged.
    */
-  static void addStore(Path directory, List<DevMember> members) throws IOException {
+  static void enableTieredStorage(Path directory, List<DevMember> members) throws IOException {
     String enable = "remote.log.storage.system.enable";
     List<String> lines =
         List.of(
@@ -151,10 +151,10 @@ final class DevLayout {
       Path directory, List<DevMember> members, boolean prefersUsualPorts) throws IOException {
     int console = consolePort(members);
     List<Integer> ports =
-        following(members.size(), prefersUsualPorts ? USUAL_REGISTRY_PORT : console + 1);
+        consecutivePorts(members.size(), prefersUsualPorts ? USUAL_REGISTRY_PORT : console + 1);
     boolean isChosen = prefersUsualPorts || (console != ANY_PORT && ports.getLast() <= MAX_PORT);
     if (!isChosen || !areFree(ports)) {
-      ports = freeBeside(members);
+      ports = freePortsUnusedBy(members);
     }
     for (DevMember member : members) {
       if (member.schemaRegistry().isEmpty()) {
@@ -171,12 +171,12 @@ final class DevLayout {
    * Returns at least one free port per node, excluding the ports in the nodes' settings files. The
    * nodes have not bound those yet, so they would appear free.
    */
-  private static List<Integer> freeBeside(List<DevMember> members) throws IOException {
+  private static List<Integer> freePortsUnusedBy(List<DevMember> members) throws IOException {
     StringBuilder files = new StringBuilder();
     for (DevMember member : members) {
       files.append(Files.readString(member.settings()));
     }
-    return free((PORTS + 2) * members.size() + 1).stream()
+    return findFreePorts((PORTS + 2) * members.size() + 1).stream()
         .filter(port -> files.indexOf(":" + port) < 0 && port != consolePort(members))
         .toList();
   }
@@ -187,20 +187,20 @@ final class DevLayout {
 
   private static List<Integer> ports(int count, OptionalInt first) throws IOException {
     if (first.equals(OptionalInt.of(ANY_PORT))) {
-      return free(count);
+      return findFreePorts(count);
     }
     if (first.isPresent()) {
       if (first.getAsInt() < 1 || first.getAsInt() + count - 1 > MAX_PORT) {
         throw new InvalidArgumentException(
             "The option --port must leave %s ports below %s.".formatted(count, MAX_PORT + 1));
       }
-      return following(count, first.getAsInt());
+      return consecutivePorts(count, first.getAsInt());
     }
-    List<Integer> usual = following(count, USUAL_PORT);
-    return areFree(usual) ? usual : free(count);
+    List<Integer> usual = consecutivePorts(count, USUAL_PORT);
+    return areFree(usual) ? usual : findFreePorts(count);
   }
 
-  private static List<Integer> following(int count, int first) {
+  private static List<Integer> consecutivePorts(int count, int first) {
     return IntStream.range(first, first + count).boxed().toList();
   }
 
@@ -208,7 +208,7 @@ final class DevLayout {
     List<ServerSocket> taken = new ArrayList<>();
     try {
       for (int port : ports) {
-        taken.add(bound(port));
+        taken.add(bindLoopbackPort(port));
       }
       return true;
     } catch (IOException e) {
@@ -218,11 +218,11 @@ final class DevLayout {
     }
   }
 
-  private static List<Integer> free(int count) throws IOException {
+  private static List<Integer> findFreePorts(int count) throws IOException {
     List<ServerSocket> taken = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
-        taken.add(bound(ANY_PORT));
+        taken.add(bindLoopbackPort(ANY_PORT));
       }
       return taken.stream().map(ServerSocket::getLocalPort).toList();
     } finally {
@@ -230,7 +230,7 @@ final class DevLayout {
     }
   }
 
-  private static ServerSocket bound(int port) throws IOException {
+  private static ServerSocket bindLoopbackPort(int port) throws IOException {
     ServerSocket socket = new ServerSocket();
     try {
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

@@ -99,12 +99,12 @@ final class DevNode {
     }
   }
 
-  int awaitEnd() {
+  int awaitExitCode() {
     return process.onExit().join().exitValue();
   }
 
   /** The last line of its log output, which says why it ended; empty if there is none. */
-  String lastWords() {
+  String lastLogLine() {
     try {
       List<String> lines = Files.readAllLines(member.log());
       return lines.isEmpty() ? "" : lines.getLast();
@@ -155,7 +155,7 @@ final class DevNode {
    * Resumes the node if it is paused, or kills it if that fails. A paused node can neither shut
    * down nor let other nodes shut down cleanly.
    */
-  void wake() {
+  void resumeOrKillIfPaused() {
     try {
       if (state() == State.PAUSED) {
         resume();

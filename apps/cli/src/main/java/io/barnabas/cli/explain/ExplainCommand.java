@@ -58,7 +58,7 @@ public final class ExplainCommand extends CommandGroup {
         verdict = verdict(explanation);
         out.show(
             explanation,
-            () -> ExplanationText.lines(explanation, cluster::withOptions).forEach(out::line));
+            () -> ExplanationText.lines(explanation, cluster::withConnectionOptions).forEach(out::line));
       }
     }
 
@@ -90,7 +90,7 @@ public final class ExplainCommand extends CommandGroup {
 
     @Override
     Explanation explain(ClientFactory cluster, Reports reports) {
-      try (NodeProbe probe = cluster.askedNode();
+      try (NodeProbe probe = cluster.probeReachableNode();
           Admin admin = cluster.admin()) {
         return ClusterExplainer.cluster(probe, admin, reports);
       }
@@ -107,7 +107,7 @@ public final class ExplainCommand extends CommandGroup {
 
     @Override
     Explanation explain(ClientFactory cluster, Reports reports) {
-      try (NodeProbe probe = cluster.askedNode()) {
+      try (NodeProbe probe = cluster.probeReachableNode()) {
         return ClusterExplainer.node(probe, reports, node);
       }
     }

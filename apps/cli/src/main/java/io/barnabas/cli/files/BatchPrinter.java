@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints the batches of a file, each on a line, and the records in them on lines of their own. */
 final class BatchPrinter {
-  private static final int LOOK_EVERY = 1_000;
+  private static final int LINES_PER_FLUSH = 1_000;
 
   private final Path file;
   private final boolean withRecords;
   private final Output out;
   private long lines;
-  private boolean isUnread;
+  private boolean isOutputClosed;
 
   BatchPrinter(Path file, boolean withRecords, Output out) {
     this.file = file;
@@ -41,13 +41,13 @@ final class BatchPrinter {
    * Returns whether standard output has been closed, such as by {@code head}, so that printing
    * should stop.
    */
-  boolean isUnread() {
-    return isUnread;
+  boolean isOutputClosed() {
+    return isOutputClosed;
   }
 
-  private void counted() {
+  private void countLineAndCheckOutput() {
     lines++;
-    isUnread |= lines % LOOK_EVERY == 0 && !out.flush();
+    isOutputClosed |= lines % LINES_PER_FLUSH == 0 && !out.flush();
   }
 
   void print(BatchReader reader, BatchHeader batch) throws IOException {
@@ -56,13 +56,13 @@ final class BatchPrinter {
     } else {
       out.line(text(batch));
     }
-    counted();
+    countLineAndCheckOutput();
     if (withRecords) {
       reader.forEachRecord(
           batch,
           record -> {
             print(batch, record);
-            return !isUnread;
+            return !isOutputClosed;
           });
     }
   }
@@ -156,7 +156,7 @@ final class BatchPrinter {
                   .orElseGet(() -> content(record));
       out.line("  %s %s %s".formatted(record.offset(), time(record.timestamp()), content));
     }
-    counted();
+    countLineAndCheckOutput();
   }
 
   private static String content(Record record) {

@@ -77,7 +77,7 @@ abstract class FilesCommand implements Callable<Integer> {
    * Returns the given paths with each data directory expanded to its partition folders. Throws if a
    * path is neither a log file nor a directory with log files.
    */
-  final List<Path> expanded(List<Path> named) throws IOException {
+  final List<Path> expandDataDirectories(List<Path> named) throws IOException {
     List<Path> all = new ArrayList<>();
     for (Path path : named) {
       if (!disk.isDirectory(path)) {
@@ -111,7 +111,7 @@ abstract class FilesCommand implements Callable<Integer> {
   /** The files of these kinds, among the named files and in the named directories. */
   final List<Path> files(List<Path> named, Predicate<FileKind> wanted) throws IOException {
     List<Path> files = new ArrayList<>();
-    for (Path path : expanded(named)) {
+    for (Path path : expandDataDirectories(named)) {
       if (disk.isDirectory(path)) {
         for (Path name : disk.list(path)) {
           Optional<FileKind> kind = FileKind.of(name);
@@ -144,15 +144,15 @@ abstract class FilesCommand implements Callable<Integer> {
             it.file(),
             "damage",
             it.position(),
-            known(it.bytes()),
-            known(it.firstOffset()),
-            known(it.lastOffset()),
+            emptyIfNegative(it.bytes()),
+            emptyIfNegative(it.firstOffset()),
+            emptyIfNegative(it.lastOffset()),
             it.what()),
         line);
   }
 
   /** Returns the number, or empty if it is negative, which means unknown. */
-  static OptionalLong known(long number) {
+  static OptionalLong emptyIfNegative(long number) {
     return number < 0 ? OptionalLong.empty() : OptionalLong.of(number);
   }
 }

@@ -18,27 +18,27 @@ final class InternalRecords {
   /** Formats a decoded record of an internal topic as one human-readable line. */
   static String text(InternalRecord record) {
     String value = record.value().map(InternalRecords::fields).orElse("is gone");
-    return "%s of %s: %s".formatted(words(record.kind()), fields(record.key()), value);
+    return "%s of %s: %s".formatted(splitCamelCase(record.kind()), fields(record.key()), value);
   }
 
   private static String fields(Map<?, ?> fields) {
     return fields.entrySet().stream()
-        .map(field -> words(field.getKey().toString()) + " " + one(field.getValue()))
+        .map(field -> splitCamelCase(field.getKey().toString()) + " " + formatValue(field.getValue()))
         .collect(joining(", "));
   }
 
-  private static String one(Object value) {
+  private static String formatValue(Object value) {
     return switch (value) {
       case String text -> Json.of(text);
       case InternalRecord.Time time -> Amounts.time(time.millis());
-      case List<?> list -> list.stream().map(InternalRecords::one).collect(joining(", ", "[", "]"));
+      case List<?> list -> list.stream().map(InternalRecords::formatValue).collect(joining(", ", "[", "]"));
       case Map<?, ?> map -> "(" + fields(map) + ")";
       default -> value.toString();
     };
   }
 
   /** Splits a name in camel case into words. */
-  private static String words(String name) {
+  private static String splitCamelCase(String name) {
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
   }
 
@@ -47,16 +47,16 @@ final class InternalRecords {
 
   static Decoded json(InternalRecord record) {
     return new Decoded(
-        record.kind(), plain(record.key()), record.value().map(InternalRecords::plain));
+        record.kind(), toJsonValue(record.key()), record.value().map(InternalRecords::toJsonValue));
   }
 
-  private static Object plain(Object value) {
+  private static Object toJsonValue(Object value) {
     return switch (value) {
       case InternalRecord.Time time -> time.millis();
-      case List<?> list -> list.stream().map(InternalRecords::plain).toList();
+      case List<?> list -> list.stream().map(InternalRecords::toJsonValue).toList();
       case Map<?, ?> map -> {
         Map<String, Object> plain = new LinkedHashMap<>();
-        map.forEach((name, field) -> plain.put(name.toString(), plain(field)));
+        map.forEach((name, field) -> plain.put(name.toString(), toJsonValue(field)));
         yield plain;
       }
       case String text -> text;

@@ -44,7 +44,7 @@ final class LogDump extends FilesCommand {
       try {
         dump(file, out);
       } catch (CorruptFileException e) {
-        damaged(e.damage(), out);
+        reportCorruption(e.damage(), out);
       }
       if (!out.flush()) {
         break;
@@ -53,18 +53,18 @@ final class LogDump extends FilesCommand {
     return isGood;
   }
 
-  private void damaged(Corruption damage, Output out) {
+  private void reportCorruption(Corruption damage, Output out) {
     isGood = false;
     show(damage, "CORRUPT: " + damage.sentence(), out);
   }
 
   private void dump(Path file, Output out) throws IOException {
     switch (FileKind.of(file).orElseThrow()) {
-      case BATCHES -> batches(file, out);
+      case BATCHES -> dumpBatches(file, out);
       case OFFSET_INDEX -> {
         try (IndexReader<IndexEntry.OfOffset> entries = IndexReader.offsets(disk(), file)) {
           for (var entry = entries.next(); entry.isPresent(); entry = entries.next()) {
-            line(
+            printEntry(
                 file,
                 out,
                 "index",
@@ -76,7 +76,7 @@ final class LogDump extends FilesCommand {
       case TIME_INDEX -> {
         try (IndexReader<IndexEntry.OfTime> entries = IndexReader.times(disk(), file)) {
           for (var entry = entries.next(); entry.isPresent(); entry = entries.next()) {
-            line(
+            printEntry(
                 file,
                 out,
                 "timeindex",
@@ -85,11 +85,11 @@ final class LogDump extends FilesCommand {
           }
         }
       }
-      case TRANSACTION_INDEX -> aborted(file, out);
-      case PRODUCERS -> producers(file, out);
+      case TRANSACTION_INDEX -> dumpAbortedTransactions(file, out);
+      case PRODUCERS -> dumpProducerSnapshot(file, out);
       case LEADER_EPOCHS -> {
         for (SmallFiles.EpochStart start : SmallFiles.readLeaderEpochs(disk(), file)) {
-          line(
+          printEntry(
               file,
               out,
               "leaderEpoch",
@@ -99,7 +99,7 @@ final class LogDump extends FilesCommand {
       }
       case OFFSETS -> {
         for (SmallFiles.PartitionOffset noted : SmallFiles.readOffsetCheckpoint(disk(), file)) {
-          line(
+          printEntry(
               file,
               out,
               "checkpoint",
@@ -110,7 +110,7 @@ final class LogDump extends FilesCommand {
       }
       case JOURNAL -> {
         for (JournalContent.Entry entry : JournalContent.read(disk(), file)) {
-          line(
+          printEntry(
               file,
               out,
               "journal",
@@ -124,35 +124,35 @@ final class LogDump extends FilesCommand {
       }
       case PROPERTIES ->
           SmallFiles.readProperties(disk(), file)
-              .forEach((name, value) -> line(file, out, "property", Map.entry(name, value)));
+              .forEach((name, value) -> printEntry(file, out, "property", Map.entry(name, value)));
     }
   }
 
-  private void batches(Path file, Output out) throws IOException {
+  private void dumpBatches(Path file, Output out) throws IOException {
     BatchPrinter printer = new BatchPrinter(file, withRecords, out);
     try (BatchReader reader = BatchReader.open(disk(), file)) {
       for (var piece = reader.next(); piece.isPresent(); piece = reader.next()) {
         switch (piece.get()) {
-          case Corruption damage -> damaged(damage, out);
+          case Corruption damage -> reportCorruption(damage, out);
           case BatchHeader batch -> {
             try {
               printer.print(reader, batch);
             } catch (CorruptFileException e) {
-              damaged(e.damage(), out);
+              reportCorruption(e.damage(), out);
             }
           }
         }
-        if (printer.isUnread()) {
+        if (printer.isOutputClosed()) {
           return;
         }
       }
     }
   }
 
-  private void aborted(Path file, Output out) throws IOException {
+  private void dumpAbortedTransactions(Path file, Output out) throws IOException {
     try (IndexReader<IndexEntry.OfAborted> entries = IndexReader.aborted(disk(), file)) {
       for (var entry = entries.next(); entry.isPresent(); entry = entries.next()) {
-        line(
+        printEntry(
             file,
             out,
             "abortedTransaction",
@@ -164,9 +164,9 @@ final class LogDump extends FilesCommand {
     }
   }
 
-  private void producers(Path file, Output out) throws IOException {
+  private void dumpProducerSnapshot(Path file, Output out) throws IOException {
     for (SmallFiles.Producer producer : SmallFiles.readProducerSnapshot(disk(), file)) {
-      line(
+      printEntry(
           file,
           out,
           "producer",
@@ -186,7 +186,7 @@ final class LogDump extends FilesCommand {
    * the file and the entry's type.
    */
   @SafeVarargs
-  private static void line(
+  private static void printEntry(
       Path file, Output out, String type, Map.Entry<String, ?>... namesAndValues) {
     if (out.isJson()) {
       Map<String, @Nullable Object> json = new LinkedHashMap<>();

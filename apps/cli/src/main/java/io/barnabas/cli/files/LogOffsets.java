@@ -60,7 +60,7 @@ final class LogOffsets extends FilesCommand {
      * Returns whether the given later segment begins at or before the offset being searched for, so
      * that the segment before it can be skipped.
      */
-    private boolean isBehind(Path later) {
+    private boolean isAtOrAfterStartOf(Path later) {
       return offset != null && FileKind.baseOffset(later).orElse(Long.MAX_VALUE) <= offset;
     }
   }
@@ -125,10 +125,10 @@ final class LogOffsets extends FilesCommand {
         it.sizeBytes(),
         it.batches(),
         it.records(),
-        known(it.firstOffset()),
-        known(it.lastOffset()),
-        known(it.firstTimestampMs()),
-        known(it.maxTimestampMs()),
+        emptyIfNegative(it.firstOffset()),
+        emptyIfNegative(it.lastOffset()),
+        emptyIfNegative(it.firstTimestampMs()),
+        emptyIfNegative(it.maxTimestampMs()),
         it.damaged());
   }
 
@@ -143,7 +143,7 @@ final class LogOffsets extends FilesCommand {
       boolean isPassed =
           next != null
               && Objects.equals(next.toAbsolutePath().getParent(), folder)
-              && wanted.isBehind(next);
+              && wanted.isAtOrAfterStartOf(next);
       if (isPassed || Objects.equals(folder, done)) {
         continue;
       }

@@ -28,7 +28,7 @@ final class LogVerify extends FilesCommand {
         new Inspection(
             disk(), damage -> show(damage, damage.file() + ": " + damage.sentence(), out));
     Set<Path> withJournal = new LinkedHashSet<>();
-    for (Path path : expanded(named)) {
+    for (Path path : expandDataDirectories(named)) {
       if (disk().isDirectory(path)) {
         inspection.inspectFolder(path);
         withJournal.add(path);

@@ -89,22 +89,22 @@ final class TransactionOutcomes {
           marker -> {
             ControlRecordType type = ControlRecordType.parse(marker.key());
             if (type == ControlRecordType.COMMIT) {
-              end(batch.producerId(), Outcome.COMMITTED);
+              endTransaction(batch.producerId(), Outcome.COMMITTED);
             } else if (type == ControlRecordType.ABORT) {
-              end(batch.producerId(), Outcome.ABORTED);
+              endTransaction(batch.producerId(), Outcome.ABORTED);
             }
             return false;
           });
     } catch (CorruptFileException e) {
-      end(batch.producerId(), Outcome.UNKNOWN);
+      endTransaction(batch.producerId(), Outcome.UNKNOWN);
     }
   }
 
   private void endAllAsUnknown() {
-    List.copyOf(open.keySet()).forEach(producerId -> end(producerId, Outcome.UNKNOWN));
+    List.copyOf(open.keySet()).forEach(producerId -> endTransaction(producerId, Outcome.UNKNOWN));
   }
 
-  private void end(long producerId, Outcome outcome) {
+  private void endTransaction(long producerId, Outcome outcome) {
     Long firstOffset = open.remove(producerId);
     if (firstOffset == null) {
       return;

@@ -73,9 +73,9 @@ public final class GroupsCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       Set<GroupState> inStates =
-          chosen("state", states, EnumSet.complementOf(EnumSet.of(GroupState.UNKNOWN)));
+          parseEnumOption("state", states, EnumSet.complementOf(EnumSet.of(GroupState.UNKNOWN)));
       Set<GroupType> ofTypes =
-          chosen("type", types, EnumSet.complementOf(EnumSet.of(GroupType.UNKNOWN)));
+          parseEnumOption("type", types, EnumSet.complementOf(EnumSet.of(GroupType.UNKNOWN)));
       try (Admin admin = cluster.admin();
           Reports reports = cluster.reports()) {
         GroupJudge.Source judges = GroupSurvey.ofList(admin, reports);
@@ -119,11 +119,11 @@ public final class GroupsCommand extends CommandGroup {
      * Parses the user's texts as enum constants, ignoring case, and throws if one is not among the
      * allowed constants.
      */
-    static <E extends Enum<E>> Set<E> chosen(String what, List<String> texts, Set<E> all) {
-      return texts.stream().map(text -> chosen(what, text, all)).collect(Collectors.toSet());
+    static <E extends Enum<E>> Set<E> parseEnumOption(String what, List<String> texts, Set<E> all) {
+      return texts.stream().map(text -> parseEnumOption(what, text, all)).collect(Collectors.toSet());
     }
 
-    private static <E extends Enum<E>> E chosen(String what, String text, Set<E> all) {
+    private static <E extends Enum<E>> E parseEnumOption(String what, String text, Set<E> all) {
       return all.stream()
           .filter(each -> each.toString().equalsIgnoreCase(text))
           .findFirst()

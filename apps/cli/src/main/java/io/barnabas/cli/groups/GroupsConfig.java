@@ -36,7 +36,7 @@ final class GroupsConfig extends CommandGroup {
 
     @Override
     protected void run(Admin admin, Output out) {
-      new SettingsPrinter(ResourceSettings.ofGroup(group), admin, out).get(wanted, own);
+      new SettingsPrinter(ResourceSettings.ofGroup(group), admin, out).printNamed(wanted, own);
     }
   }
 

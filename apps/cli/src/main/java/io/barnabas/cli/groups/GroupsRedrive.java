@@ -80,7 +80,7 @@ final class GroupsRedrive extends ClientCommand {
       if (!redrive.stops().isEmpty()) {
         throw new AdminException(
             redrive.stops().stream()
-                .map(it -> stop(cluster, redrive, it))
+                .map(it -> stopMessage(cluster, redrive, it))
                 .collect(Collectors.joining("\n")));
       }
     }
@@ -91,7 +91,7 @@ final class GroupsRedrive extends ClientCommand {
    * it is suggested only with {@code --execute}, because after a preview it would also skip the
    * earlier, unsent dead letters.
    */
-  private String stop(ClientFactory cluster, Redrive redrive, Redrive.Unsent at) {
+  private String stopMessage(ClientFactory cluster, Redrive redrive, Redrive.Unsent at) {
     return "The redrive of %s stops at offset %s. %s%s"
         .formatted(
             at.id(),
@@ -99,7 +99,7 @@ final class GroupsRedrive extends ClientCommand {
             at.reason(),
             execute
                 ? " To skip this dead letter: "
-                    + cluster.withOptions(
+                    + cluster.withConnectionOptions(
                         Redrive.resumeAt(redrive.progressGroup(), at.id(), at.offset() + 1))
                 : "");
   }
@@ -110,7 +110,7 @@ final class GroupsRedrive extends ClientCommand {
     redrive.firstSkipped().forEach(each -> firsts.putIfAbsent(each.id(), each.offset()));
     firsts.forEach((id, offset) ->
         out.line(
-            "  " + cluster.withOptions(Redrive.resumeAt(redrive.progressGroup(), id, offset))));
+            "  " + cluster.withConnectionOptions(Redrive.resumeAt(redrive.progressGroup(), id, offset))));
   }
 
   private void print(ClientFactory cluster, Output out, Redrive redrive) {

@@ -36,27 +36,27 @@ final class NodeLogger extends LegacyAbstractLogger {
 
   @Override
   public boolean isTraceEnabled() {
-    return threshold.lets(Level.TRACE);
+    return threshold.isEnabled(Level.TRACE);
   }
 
   @Override
   public boolean isDebugEnabled() {
-    return threshold.lets(Level.DEBUG);
+    return threshold.isEnabled(Level.DEBUG);
   }
 
   @Override
   public boolean isInfoEnabled() {
-    return threshold.lets(Level.INFO);
+    return threshold.isEnabled(Level.INFO);
   }
 
   @Override
   public boolean isWarnEnabled() {
-    return threshold.lets(Level.WARN);
+    return threshold.isEnabled(Level.WARN);
   }
 
   @Override
   public boolean isErrorEnabled() {
-    return threshold.lets(Level.ERROR);
+    return threshold.isEnabled(Level.ERROR);
   }
 
   @Override

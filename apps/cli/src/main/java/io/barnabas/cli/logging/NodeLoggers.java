@@ -43,7 +43,7 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     }
     return changing.locked(() ->
         loggers.computeIfAbsent(
-            name, each -> new NodeLogger(each, Threshold.of(inEffect(each)), this::write)));
+            name, each -> new NodeLogger(each, Threshold.of(effectiveLevel(each)), this::write)));
   }
 
   /** Sends the further events of all loggers to this output. */
@@ -55,7 +55,7 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     output.write(level, logger, message, cause);
   }
 
-  private String inEffect(String name) {
+  private String effectiveLevel(String name) {
     String found = own.getOrDefault(ROOT, DEFAULT_LEVEL);
     for (String prefix = name; !prefix.isEmpty(); prefix = parent(prefix)) {
       String level = own.get(prefix);
@@ -75,11 +75,11 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     Map<String, String> levels = new TreeMap<>();
     changing.lock();
     try {
-      own.keySet().forEach(name -> levels.put(name, inEffect(name)));
+      own.keySet().forEach(name -> levels.put(name, effectiveLevel(name)));
       for (String logger : loggers.keySet()) {
         // List the logger's packages too, because a package's level applies to all loggers in it.
         for (String name = logger; !name.isEmpty(); name = parent(name)) {
-          levels.put(name, inEffect(name));
+          levels.put(name, effectiveLevel(name));
         }
       }
     } finally {
@@ -93,7 +93,7 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     changing.lock();
     try {
       level.ifPresentOrElse(text -> own.put(logger, text), () -> own.remove(logger));
-      loggers.forEach((name, each) -> each.setThreshold(Threshold.of(inEffect(name))));
+      loggers.forEach((name, each) -> each.setThreshold(Threshold.of(effectiveLevel(name))));
     } finally {
       changing.unlock();
     }

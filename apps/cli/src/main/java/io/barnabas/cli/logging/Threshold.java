@@ -30,7 +30,7 @@ enum Threshold {
     };
   }
 
-  boolean lets(Level level) {
+  boolean isEnabled(Level level) {
     return level.toInt() >= least;
   }
 }

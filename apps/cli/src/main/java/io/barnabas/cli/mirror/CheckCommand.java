@@ -35,7 +35,7 @@ final class CheckCommand extends ClientCommand.WithAdmin {
   @Override
   protected void run(Admin here, Output out) {
     long limit = MirrorCommand.bytesPerSecond(rate);
-    ClientFactory source = from.reach(Optional.empty(), out).clients();
+    ClientFactory source = from.connectToSource(Optional.empty(), out).clients();
     try (Admin there = source.admin();
         NodeClient fetcher = source.nodeClient()) {
       MirrorCheck check = MirrorCheck.of(there, fetcher, here, topics, limit);

@@ -92,14 +92,14 @@ public final class MirrorCommand extends CommandGroup {
     @Override
     void run(String mirror, ClientFactory cluster, Reports reports, Output out) {
       long limit = bytesPerSecond(rate);
-      MirrorSource source = from.define(out, other -> checkDiffers(other, cluster));
+      MirrorSource source = from.sourceDefinition(out, other -> checkDiffers(other, cluster));
       MirrorView view =
           new MirrorControl(reports)
               .create(new Mirror(mirror, source, topics, limit, !skipsAccess, false));
       out.show(
           view,
           "Created the mirror %s. Follow it with: %s"
-              .formatted(mirror, cluster.withOptions(ShellCommand.of("mirror status", mirror))));
+              .formatted(mirror, cluster.withConnectionOptions(ShellCommand.of("mirror status", mirror))));
     }
 
     private static void checkDiffers(ClientFactory source, ClientFactory target) {
@@ -156,7 +156,7 @@ public final class MirrorCommand extends CommandGroup {
       }
 
       Optional<MirrorSource> source =
-          from.isGiven() ? Optional.of(from.define(out, _ -> {})) : Optional.empty();
+          from.isGiven() ? Optional.of(from.sourceDefinition(out, _ -> {})) : Optional.empty();
       var update =
           new MirrorRequest.Update(
               mirror,

@@ -90,18 +90,18 @@ final class PromoteCommand extends MirrorCommand.Named {
     MirrorView view = Mirrors.named(reports, mirror);
     Promotion plan = Promotion.plan(reports, view, topics, isForced);
     if (!executes || !isForced || abortsUnresolved || plan.unresolved().isEmpty()) {
-      carryOut(plan, limit, reports, out);
+      previewOrExecute(plan, limit, reports, out);
       return;
     }
     Promotion others = plan.withoutUnresolved();
     if (!others.topics().isEmpty()) {
-      carryOut(others, limit, reports, out);
+      previewOrExecute(others, limit, reports, out);
     }
     throw new AdminException(
         "%s still read-only. %s"
             .formatted(
                 Amounts.countIs(plan.topics().size() - others.topics().size(), "topic"),
-                unresolved(plan)));
+                unresolvedTransactionsMessage(plan)));
   }
 
   /**
@@ -126,7 +126,7 @@ final class PromoteCommand extends MirrorCommand.Named {
     }
   }
 
-  private void carryOut(Promotion plan, Duration limit, Reports reports, Output out) {
+  private void previewOrExecute(Promotion plan, Duration limit, Reports reports, Output out) {
     if (plan.topics().contains(SchemasProtection.TOPIC)) {
       warnOfUnsupportedSchemas(reports, out);
     }
@@ -186,7 +186,7 @@ final class PromoteCommand extends MirrorCommand.Named {
             .formatted(Amounts.countIs(view.topics().size(), "topic"), view.promoted().size()));
   }
 
-  private static String unresolved(Promotion plan) {
+  private static String unresolvedTransactionsMessage(Promotion plan) {
     return ("A transaction in %s may be committed at the source. Aborting it hides its records."
             + " Delete such a topic here to copy it anew, or promote it with --abort-unresolved.")
         .formatted(
@@ -212,7 +212,7 @@ final class PromoteCommand extends MirrorCommand.Named {
               .formatted(Amounts.count(plan.lagRecords(), "known record")));
       out.line("Open transactions are aborted, even if committed elsewhere.");
       if (!plan.unresolved().isEmpty()) {
-        out.line(unresolved(plan));
+        out.line(unresolvedTransactionsMessage(plan));
       }
       out.line(
           "These topics are complete up to %s."

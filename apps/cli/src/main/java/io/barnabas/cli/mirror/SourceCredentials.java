@@ -51,7 +51,7 @@ final class SourceCredentials {
    * and trust stores as PEM text.
    * @throws AdminException if a mirror cannot use the settings; the message quotes no secret
    */
-  Map<String, String> forNodes(Consumer<String> warnings) {
+  Map<String, String> toMirrorSettings(Consumer<String> warnings) {
     copy(PROTOCOL, "client.id", "request.timeout.ms");
     String protocol = given.getOrDefault(PROTOCOL, "");
     if (protocol.startsWith("SASL")) {
@@ -63,7 +63,7 @@ final class SourceCredentials {
           .filter(given::containsKey)
           .forEach(it -> warnings.accept("The nodes do not apply %s to a mirror.".formatted(it)));
       try {
-        addTrusted();
+        addTrustedCertificates();
         addKey();
       } catch (IOException | GeneralSecurityException e) {
         throw new AdminException(
@@ -111,7 +111,7 @@ final class SourceCredentials {
     }
   }
 
-  private void addTrusted() throws IOException, GeneralSecurityException {
+  private void addTrustedCertificates() throws IOException, GeneralSecurityException {
     Optional<Path> file = get(TRUST_STORE + ".location").map(Path::of);
     if (file.isEmpty()) {
       return;

@@ -48,7 +48,7 @@ final class SourceOptions {
    * @param otherwise the servers of an existing mirror, used if {@code --from} is missing. Another
    * user may have chosen them, so they are never combined with {@code --from-config}'s credentials
    */
-  Reached reach(Optional<String> otherwise, Output out) {
+  Reached connectToSource(Optional<String> otherwise, Output out) {
     Reached source = read(otherwise, out);
     connect(source.clients());
     return source;
@@ -59,7 +59,7 @@ final class SourceOptions {
    * source and runs the check, unless the credentials contain references that only the nodes can
    * resolve.
    */
-  MirrorSource define(Output out, Consumer<ClientFactory> check) {
+  MirrorSource sourceDefinition(Output out, Consumer<ClientFactory> check) {
     Reached source = read(Optional.empty(), out);
     if (!source.forNodes().hasReferences() || source.clients().hasConfigProviders()) {
       connect(source.clients());
@@ -74,7 +74,7 @@ final class SourceOptions {
             .or(() -> otherwise.filter(_ -> file == null))
             .orElseThrow(() -> new InvalidArgumentException("Name the source with --from."));
     ClientFactory clients = ClientFactory.of(address, Optional.ofNullable(file));
-    Map<String, String> settings = new SourceCredentials(clients.settings(out)).forNodes(out::warn);
+    Map<String, String> settings = new SourceCredentials(clients.settings(out)).toMirrorSettings(out::warn);
     return new Reached(clients, new MirrorSource(clients.servers(), settings));
   }
 
@@ -83,7 +83,7 @@ final class SourceOptions {
       var _ = reports.brokers();
     } catch (AdminException | KafkaException e) {
       throw new AdminException(
-          "The source cannot be used. " + withTheseOptions(ErrorMessages.of(e)), e);
+          "The source cannot be used. " + withSourceOptionNames(ErrorMessages.of(e)), e);
     }
   }
 
@@ -91,7 +91,7 @@ final class SourceOptions {
    * Rewrites a connection error so that it names the source's options ({@code --from}, {@code
    * --from-config}) instead of the target's.
    */
-  private static String withTheseOptions(String sentence) {
+  private static String withSourceOptionNames(String sentence) {
     return sentence
         .replace("Start one with 'barnabas start', or say", "Say")
         .replace("--bootstrap", "--from")

@@ -37,7 +37,7 @@ final class VerifyCommand extends MirrorCommand.Named {
   @Override
   void run(String mirror, ClientFactory cluster, Reports reports, Output out) {
     MirrorView view = Mirrors.named(reports, mirror);
-    ClientFactory source = from.reach(Optional.of(view.source()), out).clients();
+    ClientFactory source = from.connectToSource(Optional.of(view.source()), out).clients();
     try (Admin there = source.admin();
         Admin here = cluster.admin();
         var original = new OffsetReader(source.consumer(Verification.consumerSettings()));

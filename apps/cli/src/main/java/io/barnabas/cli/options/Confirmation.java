@@ -31,7 +31,7 @@ public final class Confirmation {
     return !yes
         && !out.isJson()
         && terminal().isPresent()
-        && !new ProcessFiles(RealWorld.create().disk()).isInGroupOfAnother();
+        && !new ProcessFiles(RealWorld.create().disk()).isInAnotherProcessGroup();
   }
 
   private static Optional<Console> terminal() {

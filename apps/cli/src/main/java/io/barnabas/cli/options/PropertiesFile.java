@@ -65,11 +65,11 @@ public final class PropertiesFile {
   /** Decodes the bytes of a file, without a byte order mark. */
   public static String text(byte[] bytes) {
     boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xff) + (bytes[1] & 0xff) == 0xfe + 0xff;
-    String text = isUtf16 ? new String(bytes, StandardCharsets.UTF_16) : eightBits(bytes);
+    String text = isUtf16 ? new String(bytes, StandardCharsets.UTF_16) : decodeUtf8OrLatin1(bytes);
     return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
   }
 
-  private static String eightBits(byte[] bytes) {
+  private static String decodeUtf8OrLatin1(byte[] bytes) {
     try {
       return decode(bytes, StandardCharsets.UTF_8);
     } catch (CharacterCodingException e) {
@@ -89,7 +89,7 @@ public final class PropertiesFile {
     for (int i = 0; i < lines.length; i++) {
       int begin = i;
       StringBuilder whole = new StringBuilder(lines[i]);
-      while (!isComment(lines[begin]) && goesOn(lines[i]) && i + 1 < lines.length) {
+      while (!isComment(lines[begin]) && hasLineContinuation(lines[i]) && i + 1 < lines.length) {
         i++;
         whole.append('\n').append(lines[i]);
       }
@@ -112,7 +112,7 @@ public final class PropertiesFile {
   }
 
   /** Whether the line ends in a backslash that is not escaped. */
-  private static boolean goesOn(String line) {
+  private static boolean hasLineContinuation(String line) {
     int backslashes = 0;
     while (backslashes < line.length() && line.charAt(line.length() - 1 - backslashes) == '\\') {
       backslashes++;

@@ -36,16 +36,16 @@ public final class WatchOption {
       view.run();
       return;
     }
-    head(out);
+    clearAndPrintHeader(out);
     view.run();
     while (out.flush()) {
       Blocking.sleep(seconds * 1_000L);
-      head(out);
-      showOrSay(out, view);
+      clearAndPrintHeader(out);
+      printViewOrError(out, view);
     }
   }
 
-  private void head(Output out) {
+  private void clearAndPrintHeader(Output out) {
     if (!out.isJson()) {
       out.clear();
       out.line(
@@ -54,7 +54,7 @@ public final class WatchOption {
     }
   }
 
-  private static void showOrSay(Output out, Runnable view) {
+  private static void printViewOrError(Output out, Runnable view) {
     try {
       view.run();
     } catch (RuntimeException e) {

@@ -128,7 +128,7 @@ public final class PodCommand extends CommandGroup {
     }
 
     private StopCheck.Readiness readiness(ClientFactory cluster) {
-      try (NodeProbe node = cluster.askedNode()) {
+      try (NodeProbe node = cluster.probeReachableNode()) {
         return StopCheck.read(node, id, StopCheck.Harm.AVOIDABLE);
       }
     }

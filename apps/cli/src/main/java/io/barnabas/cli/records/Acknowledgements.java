@@ -67,7 +67,7 @@ final class Acknowledgements {
   }
 
   /** Notes that a line was not acknowledged. Only the first failure is reported. */
-  void failed(long line, int partition, Exception reason) {
+  void recordFailure(long line, int partition, Exception reason) {
     lock.lock();
     try {
       if (!isRefusal(reason)) {
@@ -98,7 +98,7 @@ final class Acknowledgements {
    * Returns a sentence that says which input lines were written and which may have been. Call it
    * only when no record is in flight.
    */
-  String sentence() {
+  String describeWrittenLines() {
     lock.lock();
     try {
       if (written.isEmpty() && !inDoubt.isEmpty()) {
@@ -108,7 +108,7 @@ final class Acknowledgements {
           written.isEmpty()
               ? "No line was " + outcome
               : "Of the input, %s %s %s"
-                  .formatted(written, written.isOne() ? "was" : "were", outcome);
+                  .formatted(written, written.isSingleLine() ? "was" : "were", outcome);
       return inDoubt.isEmpty() ? sure + "." : "%s; %s may have been.".formatted(sure, inDoubt);
     } finally {
       lock.unlock();

@@ -142,7 +142,7 @@ public final class ConsumeCommand extends ClientCommand {
   @Override
   protected void run(ClientFactory cluster, Output out) {
     DecodeWarnings warnings = new DecodeWarnings(out, formats.choosesValueFormat());
-    try (Reports reports = cluster.uncheckedReports()) {
+    try (Reports reports = cluster.reportsWithoutBrokerCheck()) {
       RecordPrinter printer =
           new RecordPrinter(
               offsets,
@@ -159,7 +159,7 @@ public final class ConsumeCommand extends ClientCommand {
         consume(cluster, printer, out);
       }
     }
-    warnings.end();
+    warnings.printUndecodedTotal();
   }
 
   private void consume(ClientFactory cluster, RecordPrinter printer, Output out) {
@@ -175,7 +175,7 @@ public final class ConsumeCommand extends ClientCommand {
     if (group != null) {
       settings.putAll(groupSettings(group, start));
     }
-    Search search = new Search(filter, Progress.besideOutput());
+    Search search = new Search(filter, Progress.unlessOutputIsTerminal());
     Consumer<byte[], byte[]> consumer = cluster.consumer(settings);
     try {
       List<TopicPartition> wanted = partitions(consumer);
@@ -200,7 +200,7 @@ public final class ConsumeCommand extends ClientCommand {
           "There is no such offset: " + e.offsetOutOfRangePartitions() + ".", e);
     } finally {
       search.end();
-      consumer.close(CloseOptions.timeout(ClientFactory.closeLimit()));
+      consumer.close(CloseOptions.timeout(ClientFactory.closeTimeout()));
     }
     if (until != null || !filter.isEmpty()) {
       search.report(out);
@@ -363,7 +363,7 @@ public final class ConsumeCommand extends ClientCommand {
         if (!isWanted) {
           consumer.pause(List.of(topicPartition(record)));
         } else if (search.matches() < max
-            && printer.printIf(record, search::takes)
+            && printer.printIf(record, search::countAndMatch)
             && group != null) {
           printed.put(topicPartition(record), new OffsetAndMetadata(record.offset() + 1));
         }

@@ -32,7 +32,7 @@ final class DecodeWarnings {
    * Warns if this record could not be decoded for a new reason, and suggests {@code --decode} once
    * if it seems to have a schema ID. It is called for each scanned record.
    */
-  void note(ReadableRecord record) {
+  void warnIfUndecoded(ReadableRecord record) {
     if (mayHint && FieldDecoder.hasSchemaId(record.raw())) {
       mayHint = false;
       out.warn("The values seem to have a schema: --decode prints and searches them as JSON.");
@@ -48,7 +48,7 @@ final class DecodeWarnings {
     }
   }
 
-  void end() {
+  void printUndecodedTotal() {
     if (records > reasons.size()) {
       out.warn("In all, %s could not be decoded.".formatted(Amounts.count(records, "record")));
     }

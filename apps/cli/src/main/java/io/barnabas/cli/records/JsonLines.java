@@ -64,10 +64,10 @@ final class JsonLines implements LineFormat {
   }
 
   @Override
-  public Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number) {
+  public Optional<ProducerRecord<byte[], byte[]>> parseLine(byte[] line, long number) {
     if (begun.size() == 0) {
       firstLine = number;
-      if (!isOnly(OPENING, line)) {
+      if (!isLoneBrace(OPENING, line)) {
         return read(line);
       }
     }
@@ -77,7 +77,7 @@ final class JsonLines implements LineFormat {
     }
     begun.writeBytes(line);
     begun.write('\n');
-    if (!isOnly(CLOSING, line)) {
+    if (!isLoneBrace(CLOSING, line)) {
       return Optional.empty();
     }
     byte[] whole = begun.toByteArray();
@@ -85,12 +85,12 @@ final class JsonLines implements LineFormat {
     return read(whole);
   }
 
-  private static boolean isOnly(Pattern brace, byte[] line) {
+  private static boolean isLoneBrace(Pattern brace, byte[] line) {
     return line.length <= MAX_BRACE_LINE_BYTES && brace.matcher(new String(line, UTF_8)).matches();
   }
 
   @Override
-  public void end() {
+  public void checkInputComplete() {
     if (begun.size() > 0) {
       throw new AdminException(
           "Line %s begins a record that does not end: no line has only its closing brace."
@@ -100,7 +100,7 @@ final class JsonLines implements LineFormat {
 
   private Optional<ProducerRecord<byte[], byte[]>> read(byte[] bytes) {
     try {
-      return ofText(bytes);
+      return parseUtf8Record(bytes);
     } catch (CharacterCodingException e) {
       throw new AdminException("Line %s has text that is not UTF-8.".formatted(firstLine), e);
     } catch (JsonProcessingException e) {
@@ -134,15 +134,15 @@ final class JsonLines implements LineFormat {
    * Parses the bytes as one JSON record, or returns empty if they are blank. It decodes the UTF-8
    * itself, because the JSON parser would guess an encoding and accept malformed UTF-8.
    */
-  private Optional<ProducerRecord<byte[], byte[]>> ofText(byte[] bytes) throws IOException {
+  private Optional<ProducerRecord<byte[], byte[]>> parseUtf8Record(byte[] bytes) throws IOException {
     String text;
     try {
       text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      return Optional.of(ofBinary(bytes, e).toProducerRecord(topic));
+      return Optional.of(parseBinaryKcatRecord(bytes, e).toProducerRecord(topic));
     }
     Optional<JsonRecord> read = parse(text.startsWith("\uFEFF") ? text.substring(1) : text, UTF_8);
-    if (read.isPresent() && read.get().isOfRpk() && hasEscape(text, it -> it == LOST_BYTE)) {
+    if (read.isPresent() && read.get().isRpkFormat() && hasEscape(text, it -> it == LOST_BYTE)) {
       throw new IllegalArgumentException(
           "rpk has replaced binary data with \\ufffd. Export it with 'barnabas consume --json'");
     }
@@ -153,11 +153,11 @@ final class JsonLines implements LineFormat {
    * Parses a line that is not valid UTF-8 as the output of kcat, which escapes only ASCII
    * characters and prints all other bytes raw. Throws {@code notText} if the line is not from kcat.
    */
-  private JsonRecord ofBinary(byte[] bytes, CharacterCodingException notText) throws IOException {
+  private JsonRecord parseBinaryKcatRecord(byte[] bytes, CharacterCodingException notText) throws IOException {
     String text = new String(bytes, ISO_8859_1);
     try {
       return parse(text.replaceFirst("^\u00ef\u00bb\u00bf", ""), ISO_8859_1)
-          .filter(read -> read.isOfKcat() && !hasEscape(text, it -> it > Byte.MAX_VALUE))
+          .filter(read -> read.isKcatFormat() && !hasEscape(text, it -> it > Byte.MAX_VALUE))
           .orElseThrow(() -> notText);
     } catch (JsonProcessingException | IllegalArgumentException e) {
       notText.addSuppressed(e);

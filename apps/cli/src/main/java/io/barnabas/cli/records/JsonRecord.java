@@ -84,7 +84,7 @@ final class JsonRecord {
     return record;
   }
 
-  boolean isOfKcat() {
+  boolean isKcatFormat() {
     return fields.contains("payload");
   }
 
@@ -92,7 +92,7 @@ final class JsonRecord {
    * Returns whether rpk printed this record, which can be recognized only by the order of its
    * fields.
    */
-  boolean isOfRpk() {
+  boolean isRpkFormat() {
     int last = fields.size() - LAST_OF_RPK.size();
     return last > 0
         && fields.getFirst().equals("topic")
@@ -102,7 +102,7 @@ final class JsonRecord {
   ProducerRecord<byte[], byte[]> toProducerRecord(String topic) {
     // -1 stands for a record without a timestamp, which a producer cannot write.
     Long time = timestamp == null || timestamp < 0 || isTimeUnknown ? null : timestamp;
-    byte[] value = bytes.get(isOfKcat() ? "payload" : "value");
+    byte[] value = bytes.get(isKcatFormat() ? "payload" : "value");
     return new ProducerRecord<>(topic, partition, time, bytes.get("key"), value, headers);
   }
 
@@ -126,9 +126,9 @@ final class JsonRecord {
       default -> {
         require(
             !OF_KAFKACTL.contains(field),
-            unknown("it", field)
+            unknownFieldMessage("it", field)
                 + ". kafkactl's dumps are not read: they do not say which values are in base 64");
-        throw new IllegalArgumentException(unknown("it", field));
+        throw new IllegalArgumentException(unknownFieldMessage("it", field));
       }
     }
   }
@@ -138,19 +138,19 @@ final class JsonRecord {
    */
   private void check() {
     require(
-        isOfKcat() || bytes.containsKey("value") || !fields.contains("tstype"),
+        isKcatFormat() || bytes.containsKey("value") || !fields.contains("tstype"),
         "it has no payload. A tombstone has \"payload\":null");
-    Set<String> known = isOfKcat() ? OF_KCAT : OWN;
+    Set<String> known = isKcatFormat() ? OF_KCAT : OWN;
     for (String field : fields) {
       if (!known.contains(field)) {
-        throw new IllegalArgumentException(unknown("it", field));
+        throw new IllegalArgumentException(unknownFieldMessage("it", field));
       }
     }
-    if (!isOfKcat()) {
+    if (!isKcatFormat()) {
       require(!hasFlatHeaders, "each header must be an object");
       require(
           bytes.containsKey("value"),
-          isOfRpk()
+          isRpkFormat()
               ? "it has no value. rpk leaves out both an empty value and a tombstone's: add"
                   + " \"value\":\"\" or \"value\":null"
               : "it has no value. A tombstone has \"value\":null");
@@ -185,7 +185,7 @@ final class JsonRecord {
       json.nextToken();
       switch (field) {
         case "name", "key", "value", "valueBase64" -> putBytes(field, parts);
-        default -> throw new IllegalArgumentException(unknown("a header", field));
+        default -> throw new IllegalArgumentException(unknownFieldMessage("a header", field));
       }
     }
     require(
@@ -247,7 +247,7 @@ final class JsonRecord {
     return json.getLongValue();
   }
 
-  private static String unknown(String owner, String field) {
+  private static String unknownFieldMessage(String owner, String field) {
     return owner + " has the unknown field " + Json.of(field);
   }
 

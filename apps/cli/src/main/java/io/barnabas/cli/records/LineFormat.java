@@ -12,13 +12,13 @@ sealed interface LineFormat permits PlainLines, JsonLines {
    * @param number of the line, from 1
    * @throws io.barnabas.admin.AdminException if the line is malformed
    */
-  Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number);
+  Optional<ProducerRecord<byte[], byte[]>> parseLine(byte[] line, long number);
 
   /**
    * Checks, after the last line, that no record is incomplete.
    * @throws io.barnabas.admin.AdminException if the input ends inside a record
    */
-  default void end() {}
+  default void checkInputComplete() {}
 
   /** Returns warnings about probable mistakes in the input read so far, such as CRLF line ends. */
   default List<String> warnings() {

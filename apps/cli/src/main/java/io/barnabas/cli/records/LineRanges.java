@@ -29,7 +29,7 @@ final class LineRanges {
     return ranges.isEmpty();
   }
 
-  boolean isOne() {
+  boolean isSingleLine() {
     return ranges.size() == 1
         && ranges.firstEntry().getKey().equals(ranges.firstEntry().getValue());
   }
@@ -46,6 +46,6 @@ final class LineRanges {
       boolean isOne = range.getKey().equals(range.getValue());
       named.add(isOne ? "" + range.getKey() : range.getKey() + " to " + range.getValue());
     }
-    return (isOne() ? "line " : "lines ") + String.join(", ", named);
+    return (isSingleLine() ? "line " : "lines ") + String.join(", ", named);
   }
 }

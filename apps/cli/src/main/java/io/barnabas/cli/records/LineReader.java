@@ -46,13 +46,13 @@ final class LineReader {
       for (int i = scanned; i < end; i++) {
         if (buffer[i] == '\n') {
           checkLength(i - start);
-          return take(i, i + 1);
+          return consumeLine(i, i + 1);
         }
       }
       int scannedBytes = end - start;
       checkLength(scannedBytes);
       if (!fill()) {
-        return start == end ? null : take(end, end);
+        return start == end ? null : consumeLine(end, end);
       }
       scanned = start + scannedBytes;
     }
@@ -65,7 +65,7 @@ final class LineReader {
     }
   }
 
-  private byte[] take(int lineEnd, int next) {
+  private byte[] consumeLine(int lineEnd, int next) {
     byte[] line = Arrays.copyOfRange(buffer, start, lineEnd);
     start = next;
     lines++;

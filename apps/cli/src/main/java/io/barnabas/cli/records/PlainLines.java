@@ -43,7 +43,7 @@ final class PlainLines implements LineFormat {
   }
 
   @Override
-  public Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number) {
+  public Optional<ProducerRecord<byte[], byte[]>> parseLine(byte[] line, long number) {
     if (encodesValues && isBlank(line)) {
       return Optional.empty();
     }

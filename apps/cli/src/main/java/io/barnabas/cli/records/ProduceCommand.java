@@ -161,18 +161,18 @@ public final class ProduceCommand extends ClientCommand {
       progress = Progress.onTerminal();
       ProducerShutdown end = new ProducerShutdown(producer, progress, done);
       Input input = input(in, encoders);
-      found = write(producer, input, () -> check(target, producer, out), progress, done);
-      end.now();
+      found = write(producer, input, () -> awaitWritableTopic(target, producer, out), progress, done);
+      end.closeAfterCompletion();
       input.format().warnings().forEach(out::warn);
     } catch (IOException e) {
-      throw new AdminException(unreadable(e), e);
+      throw new AdminException(unreadableInputMessage(e), e);
     }
     Optional<AdminException> problem =
         done.failure()
-            .map(line -> new AdminException(target.sentence(line), line.reason()))
+            .map(line -> new AdminException(target.describeFailure(line), line.reason()))
             .or(() -> found);
     if (problem.isPresent()) {
-      throw new AdminException(problem.get().getMessage() + " " + done.sentence(), problem.get());
+      throw new AdminException(problem.get().getMessage() + " " + done.describeWrittenLines(), problem.get());
     }
     if (!quiet) {
       print(out, progress, done);
@@ -215,7 +215,7 @@ public final class ProduceCommand extends ClientCommand {
         "10000");
   }
 
-  private static String unreadable(IOException failure) {
+  private static String unreadableInputMessage(IOException failure) {
     return "The input cannot be read: " + failure.getMessage() + ".";
   }
 
@@ -253,7 +253,7 @@ public final class ProduceCommand extends ClientCommand {
     try {
       send(producer, input, partitions.getAsInt(), progress, done);
     } catch (IOException e) {
-      problem = Optional.of(new AdminException(unreadable(e), e));
+      problem = Optional.of(new AdminException(unreadableInputMessage(e), e));
     } catch (RuntimeException e) {
       problem = Optional.of(new AdminException(ErrorMessages.of(e), e));
     }
@@ -267,9 +267,9 @@ public final class ProduceCommand extends ClientCommand {
    * Waits until the topic is writable, warns if it was auto-created, and returns its number of
    * partitions.
    */
-  private int check(WritableTopic target, Producer<byte[], byte[]> producer, Output out) {
+  private int awaitWritableTopic(WritableTopic target, Producer<byte[], byte[]> producer, Output out) {
     int partitions =
-        target.check(producer, partition, keySeparator != null || format == Format.json);
+        target.awaitWritable(producer, partition, keySeparator != null || format == Format.json);
     if (target.isNew()) {
       out.warn(
           "Created the topic %s with %s, because it did not exist."
@@ -296,11 +296,11 @@ public final class ProduceCommand extends ClientCommand {
     byte[] line = input.lines().next();
     while (line != null && done.failure().isEmpty()) {
       long number = input.lines().lineNumber();
-      Optional<ProducerRecord<byte[], byte[]>> read = input.format().record(line, number);
+      Optional<ProducerRecord<byte[], byte[]>> read = input.format().parseLine(line, number);
       recordBytes += line.length;
       if (read.isPresent()) {
         ProducerRecord<byte[], byte[]> record =
-            placed(input.encoders().encode(read.get(), number), number, partitions);
+            withTargetPartition(input.encoders().encode(read.get(), number), number, partitions);
         common.forEach(record.headers()::add);
         producer.send(
             record,
@@ -308,7 +308,7 @@ public final class ProduceCommand extends ClientCommand {
               if (failure == null) {
                 done.acknowledged(number, metadata.partition(), metadata.offset());
               } else {
-                done.failed(number, metadata.partition(), failure);
+                done.recordFailure(number, metadata.partition(), failure);
               }
             });
         progress.add(recordBytes);
@@ -317,7 +317,7 @@ public final class ProduceCommand extends ClientCommand {
       line = input.lines().next();
     }
     if (line == null) {
-      input.format().end();
+      input.format().checkInputComplete();
     }
   }
 
@@ -325,7 +325,7 @@ public final class ProduceCommand extends ClientCommand {
    * Returns a copy of the record with the partition that {@code --partition} or its JSON line
    * specifies. Throws if the topic has no such partition.
    */
-  private ProducerRecord<byte[], byte[]> placed(
+  private ProducerRecord<byte[], byte[]> withTargetPartition(
       ProducerRecord<byte[], byte[]> record, long number, int partitions) {
     Integer wanted = partition != null || ignoresPartitions ? partition : record.partition();
     if (wanted != null && wanted >= partitions) {

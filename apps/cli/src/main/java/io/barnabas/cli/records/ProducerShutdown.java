@@ -13,7 +13,7 @@ final class ProducerShutdown {
   private final Producer<byte[], byte[]> producer;
   private final Progress progress;
   private final Acknowledgements done;
-  private final Thread whenStopped = new Thread(this::stopped, "stop");
+  private final Thread whenStopped = new Thread(this::closeOnSignal, "stop");
 
   ProducerShutdown(Producer<byte[], byte[]> producer, Progress progress, Acknowledgements done) {
     this.producer = producer;
@@ -23,30 +23,30 @@ final class ProducerShutdown {
   }
 
   /** Closes the producer; never returns if the process is being stopped. */
-  void now() {
+  void closeAfterCompletion() {
     try {
       Runtime.getRuntime().removeShutdownHook(whenStopped);
     } catch (IllegalStateException e) {
-      awaitTheEnd();
+      blockUntilJvmExits();
     }
     close();
   }
 
-  private void stopped() {
+  private void closeOnSignal() {
     close();
-    System.err.println("Stopped. " + done.sentence());
+    System.err.println("Stopped. " + done.describeWrittenLines());
   }
 
   private void close() {
-    producer.close(ClientFactory.closeLimit());
-    progress.end();
+    producer.close(ClientFactory.closeTimeout());
+    progress.eraseLine();
   }
 
   /**
    * Blocks forever, because the JVM is shutting down: the shutdown hook prints the summary, and
    * then the process ends.
    */
-  private static void awaitTheEnd() {
+  private static void blockUntilJvmExits() {
     try {
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {

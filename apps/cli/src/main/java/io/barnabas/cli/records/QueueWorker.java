@@ -61,7 +61,7 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
       ShareConsumer<byte[], byte[]> consumer = cluster.shareConsumer(settings());
       try {
         consumer.subscribe(List.of(topic));
-        long printed = work(consumer, printer, () -> isFinished(admin, logs));
+        long printed = printAndAcknowledge(consumer, printer, () -> isFinished(admin, logs));
         if (printed == 0
             && logs.stream().anyMatch(it -> it.start() < it.end() && !started.contains(it.id()))) {
           ShellCommand reset =
@@ -73,10 +73,10 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
               .warn(
                   "A share group starts at the end, unless share.auto.offset.reset is set. For the"
                       + " earlier records: "
-                      + cluster.withOptions(reset));
+                      + cluster.withConnectionOptions(reset));
         }
       } finally {
-        consumer.close(ClientFactory.closeLimit());
+        consumer.close(ClientFactory.closeTimeout());
       }
     }
   }
@@ -106,7 +106,7 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
    * Polls, prints and acknowledges records until the limit is reached or the group has finished.
    * Returns the number of printed records.
    */
-  private long work(
+  private long printAndAcknowledge(
       ShareConsumer<byte[], byte[]> consumer, RecordPrinter printer, BooleanSupplier isFinished) {
     long printed = 0;
     while (printed < maxRecords) {

@@ -44,7 +44,7 @@ record RecordPrinter(
     if (isWanted) {
       print(readable);
     }
-    warnings.note(readable);
+    warnings.warnIfUndecoded(readable);
     return isWanted;
   }
 
@@ -66,28 +66,28 @@ record RecordPrinter(
       return;
     }
     if (withPlace) {
-      text(record.partition() + "\t" + record.offset());
+      printTextColumn(record.partition() + "\t" + record.offset());
     }
     if (withTimestamp) {
-      text(Amounts.time(record.timestamp()));
+      printTextColumn(Amounts.time(record.timestamp()));
     }
     if (withHeaders) {
-      text(headers(record));
+      printTextColumn(headers(record));
     }
     if (withKey) {
-      field(readable.key(), record.key());
+      printKeyOrValue(readable.key(), record.key());
       out.bytes(TAB);
     }
-    field(readable.value(), record.value());
+    printKeyOrValue(readable.value(), record.value());
     out.bytes(NEW_LINE);
   }
 
-  private void text(String text) {
+  private void printTextColumn(String text) {
     out.bytes(text.getBytes(StandardCharsets.UTF_8));
     out.bytes(TAB);
   }
 
-  private void field(Optional<Decoded> decoded, byte @Nullable [] bytes) {
+  private void printKeyOrValue(Optional<Decoded> decoded, byte @Nullable [] bytes) {
     out.bytes(
         decoded
             .flatMap(Decoded::text)

@@ -22,7 +22,7 @@ final class Search {
     this.scanned = scanned;
   }
 
-  boolean takes(ReadableRecord readable) {
+  boolean countAndMatch(ReadableRecord readable) {
     ConsumerRecord<byte[], byte[]> record = readable.raw();
     scanned.add(
         Math.max(record.serializedKeySize(), 0) + Math.max(record.serializedValueSize(), 0));
@@ -37,7 +37,7 @@ final class Search {
 
   /** Erases the line that shows the progress. */
   void end() {
-    scanned.end();
+    scanned.eraseLine();
   }
 
   /** Prints the totals to standard error, as JSON if the output is. */

@@ -59,7 +59,7 @@ final class WritableTopic {
    * @return the number of partitions
    * @throws AdminException if records cannot be written
    */
-  int check(Producer<byte[], byte[]> producer, @Nullable Integer partition, boolean isKeyed) {
+  int awaitWritable(Producer<byte[], byte[]> producer, @Nullable Integer partition, boolean isKeyed) {
     boolean wasMissing = isMissing();
     List<PartitionInfo> all = partitions(producer);
     isNew = wasMissing;
@@ -85,7 +85,7 @@ final class WritableTopic {
     return all.size();
   }
 
-  /** Returns whether the topic was auto-created during {@link #check}. */
+  /** Returns whether the topic was auto-created during {@link #awaitWritable}. */
   boolean isNew() {
     return isNew;
   }
@@ -134,7 +134,7 @@ final class WritableTopic {
       while (!hasLeader(admin, partition)) {
         long waitedNanos = System.nanoTime() - began;
         if (waitedNanos >= LEADER_LIMIT_NANOS) {
-          throw new AdminException(leaderless(partition));
+          throw new AdminException(noLeaderMessage(partition));
         }
         if (!isTold && waitedNanos >= USUAL_LIMIT_NANOS) {
           System.err.printf("%s-%s has no leader yet: waiting for one.%n", topic, partition);
@@ -151,7 +151,7 @@ final class WritableTopic {
         .anyMatch(Topics::hasLeader);
   }
 
-  private String leaderless(int partition) {
+  private String noLeaderMessage(int partition) {
     return "%s has no leader: see 'barnabas topics describe %s'."
         .formatted(new TopicPartition(topic, partition), topic);
   }
@@ -160,12 +160,12 @@ final class WritableTopic {
    * Returns the error message for a line that was not acknowledged. After a timeout, it checks
    * whether the partition has no leader, and says so.
    */
-  String sentence(Acknowledgements.Failure failure) {
+  String describeFailure(Acknowledgements.Failure failure) {
     if (failure.reason() instanceof TimeoutException && failure.partition() >= 0) {
       try (Admin admin = cluster.admin()) {
         if (!hasLeader(admin, failure.partition())) {
           return "Line %s was not acknowledged: %s"
-              .formatted(failure.line(), leaderless(failure.partition()));
+              .formatted(failure.line(), noLeaderMessage(failure.partition()));
         }
       } catch (ApiException | AdminException e) {
         // The cluster does not respond now, so the producer's error is the only explanation.

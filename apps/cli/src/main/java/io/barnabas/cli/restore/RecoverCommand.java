@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
  + " quorum, whatever metadata is on their disks."
     })
 public final class RecoverCommand implements Callable<Integer> {
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_LISTED_PARTITIONS = 10;
 
   @Option(
       names = {"-c", "--config"},
@@ -76,11 +76,11 @@ public final class RecoverCommand implements Callable<Integer> {
     try (ClusterRecovery recovery = ClusterRecovery.open(RealWorld.create(), settings())) {
       Report report = recovery.report();
       if (givenUp.isEmpty()) {
-        tell(out, json(report, OptionalInt.empty()), text(report));
+        printOutcome(out, json(report, OptionalInt.empty()), text(report));
       } else {
-        refuseUnlessLost(report);
+        requireOtherControllersLost(report);
         int founding = recovery.rebootstrap();
-        tell(out, json(report, OptionalInt.of(founding)), outcome(report, founding));
+        printOutcome(out, json(report, OptionalInt.of(founding)), outcome(report, founding));
       }
       return 0;
     } catch (StartupException | IOException e) {
@@ -90,7 +90,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private static void tell(Output out, Outcome outcome, String text) {
+  private static void printOutcome(Output out, Outcome outcome, String text) {
     out.show(outcome, () -> text.lines().forEach(out::line));
   }
 
@@ -114,10 +114,10 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private void refuseUnlessLost(Report report) {
+  private void requireOtherControllersLost(Report report) {
     List<Other> running = report.running();
     if (!running.isEmpty()) {
-      throw new AdminException(reachable(running));
+      throw new AdminException(reachableControllersMessage(running));
     }
     TreeSet<Integer> others =
         report.others().stream().map(Other::nodeId).collect(Collectors.toCollection(TreeSet::new));
@@ -129,7 +129,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private static String reachable(List<Other> running) {
+  private static String reachableControllersMessage(List<Other> running) {
     return "These controllers can be reached, and may have newer metadata: "
         + names(running)
         + ". Start this node: the cluster recovers by itself if a majority of the controllers have"
@@ -156,7 +156,7 @@ public final class RecoverCommand implements Callable<Integer> {
       text.append("\nNothing was changed. To recover the cluster with this node's metadata, add");
       text.append(" --give-up ").append(ids(report.others())).append('.');
     } else {
-      text.append("Nothing was changed. ").append(reachable(report.running()));
+      text.append("Nothing was changed. ").append(reachableControllersMessage(report.running()));
     }
     return text.toString();
   }
@@ -168,13 +168,13 @@ public final class RecoverCommand implements Callable<Integer> {
     losses.add("- records that were written while this node was stopped or behind");
     List<String> partitions = report.elsewhere();
     if (!partitions.isEmpty()) {
-      int more = partitions.size() - MOST_NAMED;
+      int more = partitions.size() - MAX_LISTED_PARTITIONS;
       losses.add(
           "- partitions that have no in-sync replica on this node: they stay offline until a broker"
               + " of their ISR is back with its disk. Once all of these are back with empty disks,"
               + " or unregistered, the newest replica that is left leads; a partition without any"
               + " is lost: "
-              + partitions.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
+              + partitions.stream().limit(MAX_LISTED_PARTITIONS).collect(Collectors.joining(", "))
               + (more > 0 ? " and " + more + " more" : ""));
     }
     return losses;

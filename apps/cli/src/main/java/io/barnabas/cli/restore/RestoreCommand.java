@@ -103,16 +103,16 @@ public final class RestoreCommand extends ClientCommand {
       // Validate and lock all directories before changing any.
       for (Path directory : directories) {
         wanted.put(directory, marksFor(directory, isStandalone));
-        held.add(hold(directory));
+        held.add(lockDirectory(directory));
       }
       // Mark the metadata first: an unmarked older copy of it would vote as if it were up to date.
       mark(wanted, RestoreMark.METADATA);
       mark(wanted, RestoreMark.PARTITIONS);
       wanted.keySet().forEach(each -> System.out.println(each + " is marked as an older copy."));
       if (isStandalone) {
-        explainStandalone();
+        printStandaloneNextSteps();
       } else {
-        explain(wanted.values().stream().anyMatch(marks -> marks.contains(RestoreMark.METADATA)));
+        printClusterNextSteps(wanted.values().stream().anyMatch(marks -> marks.contains(RestoreMark.METADATA)));
       }
 
     } catch (IOException e) {
@@ -131,13 +131,13 @@ public final class RestoreCommand extends ClientCommand {
   }
 
   private boolean isOfStandalone(Path directory) throws IOException {
-    return has(directory, METADATA_OF_ONE)
-        ? !has(directory, METADATA_OF_SEVERAL)
-        : has(directory, SeenMetadata.FILE) && !isOfCluster(directory);
+    return containsFile(directory, METADATA_OF_ONE)
+        ? !containsFile(directory, METADATA_OF_SEVERAL)
+        : containsFile(directory, SeenMetadata.FILE) && !isOfCluster(directory);
   }
 
   private boolean isOfCluster(Path directory) throws IOException {
-    return has(directory, METADATA_OF_SEVERAL)
+    return containsFile(directory, METADATA_OF_SEVERAL)
         || new StrayFolders(world.disk(), directory).wasUsedByCluster();
   }
 
@@ -145,7 +145,7 @@ public final class RestoreCommand extends ClientCommand {
     if (!world.disk().isDirectory(directory)) {
       throw new AdminException("There is no directory %s.".formatted(directory));
     }
-    if (!has(directory, IDENTITY)) {
+    if (!containsFile(directory, IDENTITY)) {
       throw new AdminException(
           "There is nothing to restore in %s: it has no %s, so it is not a node's data directory."
               .formatted(directory, IDENTITY));
@@ -161,7 +161,7 @@ public final class RestoreCommand extends ClientCommand {
     if (new StrayFolders(world.disk(), directory).wasUsedByCluster()) {
       marks.add(RestoreMark.PARTITIONS);
     }
-    if (isStandalone || has(directory, METADATA_OF_SEVERAL)) {
+    if (isStandalone || containsFile(directory, METADATA_OF_SEVERAL)) {
       marks.add(RestoreMark.METADATA);
     }
     if (marks.isEmpty()) {
@@ -172,11 +172,11 @@ public final class RestoreCommand extends ClientCommand {
     return marks;
   }
 
-  private boolean has(Path directory, String name) throws IOException {
+  private boolean containsFile(Path directory, String name) throws IOException {
     return world.disk().exists(directory.resolve(name));
   }
 
-  private Closeable hold(Path directory) throws IOException {
+  private Closeable lockDirectory(Path directory) throws IOException {
     return world
         .disk()
         .tryLock(directory.resolve(LOCK))
@@ -194,7 +194,7 @@ public final class RestoreCommand extends ClientCommand {
     }
   }
 
-  private static void explainStandalone() {
+  private static void printStandaloneNextSteps() {
     System.out.println(
         "Start the node: it skips the leader epochs and producer IDs that its clients may have.");
     System.out.println(
@@ -204,7 +204,7 @@ public final class RestoreCommand extends ClientCommand {
             + " joins them.");
   }
 
-  private static void explain(boolean hasMetadata) {
+  private static void printClusterNextSteps(boolean hasMetadata) {
     System.out.println("Do the same with every other node whose files are lost, then start all.");
     if (hasMetadata) {
       System.out.println("The controllers elect a leader once all of them have started.");

@@ -92,7 +92,7 @@ final class SchemaFile {
         throw new AdminException(String.valueOf(SchemaLimits.tooLarge().getMessage()));
       }
       String text = PropertiesFile.text(bytes);
-      SchemaKeywords.require(text);
+      SchemaKeywords.rejectNonSchemaJson(text);
       // Convert bare carriage returns: a comment in a schema ends only at a line feed, so it would
       // otherwise swallow the rest of the file.
       return text.contains("\n") ? text : text.replace('\r', '\n');

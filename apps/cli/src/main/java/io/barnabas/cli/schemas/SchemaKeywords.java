@@ -39,7 +39,7 @@ final class SchemaKeywords {
    * @throws AdminException if the text is a JSON object with fields, none of which is a schema
    * keyword
    */
-  static void require(String text) {
+  static void rejectNonSchemaJson(String text) {
     Set<String> fields = fieldsOf(text);
     if (fields.isEmpty() || fields.stream().anyMatch(KEYWORDS::contains)) {
       return;

@@ -40,7 +40,7 @@ final class QuotaEntity {
    *
    * @throws InvalidArgumentException if they name none, or contradict each other
    */
-  ClientQuotaEntity chosen() {
+  ClientQuotaEntity toEntity() {
     Map<String, @Nullable String> parts = new HashMap<>();
     add(parts, ClientQuotaEntity.USER, user, isDefaultUser);
     add(parts, ClientQuotaEntity.CLIENT_ID, clientId, isDefaultClientId);

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {QuotasCommand.Show.class, QuotasCommand.Set.class, QuotasCommand.Unset.class})
 public final class QuotasCommand extends CommandGroup {
 
-  private static void confirm(Quotas.Change change, String sentence, Output out) {
+  private static void printChange(Quotas.Change change, String sentence, Output out) {
     out.show(
         change,
         sentence.formatted(String.join(", ", change.changed()), Quotas.text(change.entity())));
@@ -55,7 +55,7 @@ public final class QuotasCommand extends CommandGroup {
 
     @Override
     protected void run(Admin admin, Output out) {
-      confirm(Quotas.set(admin, entity.chosen(), values), "Set %s for %s.", out);
+      printChange(Quotas.set(admin, entity.toEntity(), values), "Set %s for %s.", out);
     }
   }
 
@@ -68,7 +68,7 @@ public final class QuotasCommand extends CommandGroup {
 
     @Override
     protected void run(Admin admin, Output out) {
-      confirm(Quotas.unset(admin, entity.chosen(), names), "Removed %s from %s.", out);
+      printChange(Quotas.unset(admin, entity.toEntity(), names), "Removed %s from %s.", out);
     }
   }
 }

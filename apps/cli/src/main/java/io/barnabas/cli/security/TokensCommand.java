@@ -85,7 +85,7 @@ public final class TokensCommand extends CommandGroup {
     }
   }
 
-  private static void confirm(Tokens.Expiry token, String verb, Output out) {
+  private static void printExpiry(Tokens.Expiry token, String verb, Output out) {
     out.show(
         token,
         "The token %s %s at %s.".formatted(token.id(), verb, Amounts.time(token.expiryMs())));
@@ -99,7 +99,7 @@ public final class TokensCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin()) {
-        confirm(Tokens.renew(admin, id), "expires", out);
+        printExpiry(Tokens.renew(admin, id), "expires", out);
       }
     }
   }
@@ -114,7 +114,7 @@ public final class TokensCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin(Tokens.OPERATOR_CLIENT_ID)) {
-        confirm(Tokens.expire(admin, id), "expired", out);
+        printExpiry(Tokens.expire(admin, id), "expired", out);
       }
     }
   }

@@ -35,7 +35,7 @@ final class FinishCommand extends NodeCommand {
     }
     if (!finish.leftOut().isEmpty()) {
       out.line("The records in these folders were not taken over:");
-      OutcomeText.some("  ", finish.leftOut()).forEach(out::line);
+      OutcomeText.limitedLines("  ", finish.leftOut()).forEach(out::line);
     }
     out.line(
         (finish.isDone()

@@ -16,8 +16,8 @@ final class OutcomeText {
     List<String> lines = new ArrayList<>();
     outcome.cluster().map(OutcomeText::cluster).ifPresent(lines::add);
     outcome.node().map(OutcomeText::node).ifPresent(lines::add);
-    lines.addAll(some("Note: ", outcome.notes()));
-    lines.addAll(some("Obstacle: ", outcome.obstacles()));
+    lines.addAll(limitedLines("Note: ", outcome.notes()));
+    lines.addAll(limitedLines("Obstacle: ", outcome.obstacles()));
     return lines;
   }
 
@@ -34,7 +34,7 @@ final class OutcomeText {
    * Returns one prefixed line for each of the first 30 items, and a final line that counts the
    * rest.
    */
-  static List<String> some(String prefix, List<?> all) {
+  static List<String> limitedLines(String prefix, List<?> all) {
     List<String> lines = new ArrayList<>();
     all.stream().limit(MAX_LISTED).forEach(each -> lines.add(prefix + each));
     if (all.size() > MAX_LISTED) {

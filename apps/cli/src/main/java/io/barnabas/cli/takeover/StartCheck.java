@@ -74,7 +74,7 @@ final class StartCheck {
    * @param hasZooKeeper whether Kafka uses ZooKeeper, in which case the controller's port is new
    * and must be free
    */
-  static Findings whileKafkaRuns(World world, NodeFile file, boolean hasZooKeeper) {
+  static Findings checkWhileKafkaRuns(World world, NodeFile file, boolean hasZooKeeper) {
     // With ZooKeeper, Kafka holds the controller's port only if it is Kafka's control plane
     // listener.
     boolean isPortNew =
@@ -87,7 +87,7 @@ final class StartCheck {
   }
 
   /** Runs the startup checks just before the node starts, when every port in use is an obstacle. */
-  static Findings afterKafkaHasStopped(World world, NodeFile file) {
+  static Findings checkAfterKafkaStopped(World world, NodeFile file) {
     return new StartCheck(world, file).run(InUse.OBSTACLE, InUse.OBSTACLE, InUse.OBSTACLE);
   }
 

@@ -30,7 +30,7 @@ public final class TakeoverAtStart {
     try {
       NodeFile node = NodeCommand.nodeFile(given);
       outcome =
-          new Takeover(world, node, StartCheck.afterKafkaHasStopped(world, node))
+          new Takeover(world, node, StartCheck.checkAfterKafkaStopped(world, node))
               .planAndApplySingleNode(
                   new Takeover.Sources(List.of(), zooKeeperData.stream().toList()));
     } catch (IOException e) {

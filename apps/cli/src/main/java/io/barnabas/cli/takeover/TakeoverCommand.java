@@ -86,7 +86,7 @@ public final class TakeoverCommand extends CommandGroup {
     @Override
     boolean run(World world, NodeFile node, Output out) throws IOException {
       Takeover.Sources sources = options.sources();
-      Findings atStart = StartCheck.whileKafkaRuns(world, node, !sources.zooKeepers().isEmpty());
+      Findings atStart = StartCheck.checkWhileKafkaRuns(world, node, !sources.zooKeepers().isEmpty());
       Outcome outcome = new Takeover(world, node, atStart).check(sources);
       String pause = Amounts.duration(outcome.node().map(Outcome.Work::pauseMs).orElse(0L));
       OutcomeText.show(

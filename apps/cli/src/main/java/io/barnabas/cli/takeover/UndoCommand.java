@@ -63,7 +63,7 @@ final class UndoCommand extends NodeCommand {
                 "%s, offsets %s to %s"
                     .formatted(each.partition(), each.fromOffset(), each.toOffset()))
             .toList();
-    OutcomeText.some("  ", ranges).forEach(out::line);
+    OutcomeText.limitedLines("  ", ranges).forEach(out::line);
     if (loss.mayBeMore()) {
       out.line(
           "The node did not stop cleanly. After a power loss, its journal may have more records.");

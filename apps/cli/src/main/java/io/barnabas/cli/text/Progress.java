@@ -9,7 +9,7 @@ import java.io.PrintStream;
  */
 public final class Progress {
   private static final long PAUSE_NANOS = 200_000_000;
-  private static final int LOOK_EVERY = 256;
+  private static final int RECORDS_PER_CLOCK_CHECK = 256;
 
   /** The launcher sets these system properties for the streams that are terminals. */
   private static final String ERR_IS_TERMINAL = "barnabas.stderr.terminal";
@@ -38,7 +38,7 @@ public final class Progress {
    * Creates a progress line on standard error that is shown only if standard error is a terminal
    * and standard output is not, so that it does not mix with printed records.
    */
-  public static Progress besideOutput() {
+  public static Progress unlessOutputIsTerminal() {
     return new Progress(System.err, Boolean.getBoolean(ERR_IS_TERMINAL) && !isOutTerminal());
   }
 
@@ -49,7 +49,7 @@ public final class Progress {
   public void add(long recordBytes) {
     records++;
     bytes += recordBytes;
-    if (isShown && records % LOOK_EVERY == 0) {
+    if (isShown && records % RECORDS_PER_CLOCK_CHECK == 0) {
       show();
     }
   }
@@ -65,7 +65,7 @@ public final class Progress {
   }
 
   /** Erases the progress line from the terminal. */
-  public void end() {
+  public void eraseLine() {
     if (hasShown) {
       hasShown = false;
       err.print("\r\033[K");

@@ -36,7 +36,7 @@ final class ClaimCommand extends ClientCommand.WithReports {
 
   @Override
   protected void run(Admin admin, Reports reports, Output out) {
-    BucketOwnerReport before = TieringCommand.first(reports.askAny(new BucketOwnerQuery()));
+    BucketOwnerReport before = TieringCommand.firstResponse(reports.askAny(new BucketOwnerQuery()));
     if (before.owner() == Owner.UNKNOWN) {
       throw new AdminException(
           "The cluster has not used the bucket yet, or the active controller cannot read it. See"

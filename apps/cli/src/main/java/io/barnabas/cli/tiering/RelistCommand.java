@@ -72,7 +72,7 @@ final class RelistCommand extends ClientCommand.WithReports {
     Set<Outcome> outcomes = new LinkedHashSet<>();
     while (true) {
       Responses<Response> responses = reports.ask(TieringCommand.activeBrokers(reports), request);
-      int partitions = TieringCommand.first(responses).partitions();
+      int partitions = TieringCommand.firstResponse(responses).partitions();
       if (partitions == 0) {
         throw new AdminException(
             topic

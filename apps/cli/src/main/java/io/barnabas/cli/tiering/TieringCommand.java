@@ -24,7 +24,7 @@ public final class TieringCommand extends CommandGroup {
    *
    * @throws AdminException if none responds, or if the cluster has no tiered storage
    */
-  static <R> R first(Responses<R> responses) {
+  static <R> R firstResponse(Responses<R> responses) {
     if (responses.first().isEmpty()
         && responses.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
       throw new AdminException(

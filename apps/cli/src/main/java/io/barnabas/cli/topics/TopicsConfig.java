@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     description = "Show and change the settings of a topic.",
     subcommands = {TopicsConfig.Get.class, TopicsConfig.Set.class, TopicsConfig.Unset.class})
 final class TopicsConfig extends CommandGroup {
-  private static void printOwn(Admin admin, String topic, Output out) {
+  private static void printOverrides(Admin admin, String topic, Output out) {
     Map<String, String> own = ResourceSettings.ofTopic(topic).ownValues(admin);
     if (out.isJson()) {
       out.json(own);
@@ -52,7 +52,7 @@ final class TopicsConfig extends CommandGroup {
 
     @Override
     protected void run(Admin admin, Output out) {
-      new SettingsPrinter(ResourceSettings.ofTopic(topic), admin, out).get(wanted, own);
+      new SettingsPrinter(ResourceSettings.ofTopic(topic), admin, out).printNamed(wanted, own);
     }
   }
 
@@ -69,13 +69,13 @@ final class TopicsConfig extends CommandGroup {
     final void change(
         ClientFactory cluster, Map<String, String> set, List<String> unset, Output out) {
       try (Admin admin = cluster.admin()) {
-        if (RetentionPreview.concerns(set, unset) && confirmation.isNeeded(out)) {
+        if (RetentionPreview.affectsRetention(set, unset) && confirmation.isNeeded(out)) {
           try (Reports reports = cluster.reports()) {
-            confirmation.ask(out, new RetentionPreview(admin, reports).ofTopic(topic, set, unset));
+            confirmation.ask(out, new RetentionPreview(admin, reports).previewTopicChange(topic, set, unset));
           }
         }
         ResourceSettings.ofTopic(topic).alter(admin, set, unset);
-        printOwn(admin, topic, out);
+        printOverrides(admin, topic, out);
       }
     }
   }

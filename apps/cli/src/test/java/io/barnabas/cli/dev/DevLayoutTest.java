@@ -36,8 +36,8 @@ class DevLayoutTest {
   @Test
   void allNodesGetTheSameStoreOnce() throws Exception {
     List<DevMember> members = DevLayout.open(directory, NONE, OptionalInt.of(20_000));
-    DevLayout.addStore(directory, members);
-    DevLayout.addStore(directory, members);
+    DevLayout.enableTieredStorage(directory, members);
+    DevLayout.enableTieredStorage(directory, members);
     for (DevMember member : members) {
       assertThat(settings(member).nodeId()).isEqualTo(member.id());
       assertThat(Files.readAllLines(member.settings()))

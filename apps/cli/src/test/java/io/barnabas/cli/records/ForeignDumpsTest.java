@@ -26,9 +26,9 @@ class ForeignDumpsTest {
     List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
     String[] lines = text.split("\n", -1);
     for (int i = 0; i < lines.length; i++) {
-      format.record(lines[i].getBytes(ISO_8859_1), i + 1L).ifPresent(records::add);
+      format.parseLine(lines[i].getBytes(ISO_8859_1), i + 1L).ifPresent(records::add);
     }
-    format.end();
+    format.checkInputComplete();
     return records;
   }
 

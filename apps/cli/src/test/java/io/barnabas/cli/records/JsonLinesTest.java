@@ -38,7 +38,7 @@ class JsonLinesTest {
           {"value":"a","headers":[{"value":"b"}]} | a header has no name
           """)
   void aBadLineIsNamedByItsNumber(String line, String reason) {
-    assertThatThrownBy(() -> format.record(line.getBytes(ISO_8859_1), 7))
+    assertThatThrownBy(() -> format.parseLine(line.getBytes(ISO_8859_1), 7))
         .isInstanceOf(AdminException.class)
         .hasMessageStartingWith("Line 7 ")
         .hasMessageContaining(reason);
@@ -47,8 +47,8 @@ class JsonLinesTest {
   @Test
   void aByteOrderMarkCarriageReturnsAndEmptyLinesAreNoData() {
     byte[] line = "\uFEFF{\"value\":\"a\"}\r".getBytes(UTF_8);
-    assertThat(format.record(line, 1).orElseThrow().value()).asString(UTF_8).isEqualTo("a");
-    assertThat(format.record(" \r".getBytes(UTF_8), 2)).isEmpty();
+    assertThat(format.parseLine(line, 1).orElseThrow().value()).asString(UTF_8).isEqualTo("a");
+    assertThat(format.parseLine(" \r".getBytes(UTF_8), 2)).isEmpty();
   }
 
   @Test

@@ -90,18 +90,18 @@ class LinesTest {
   @Test
   void linesThatWereWrittenAreNamedAsRanges() {
     Acknowledgements done = new Acknowledgements("written");
-    assertThat(done.sentence()).isEqualTo("No line was written.");
+    assertThat(done.describeWrittenLines()).isEqualTo("No line was written.");
     done.acknowledged(1, 0, 0);
-    assertThat(done.sentence()).isEqualTo("Of the input, line 1 was written.");
+    assertThat(done.describeWrittenLines()).isEqualTo("Of the input, line 1 was written.");
     for (long line : new long[] {5, 3, 2, 9, 8, 11}) {
       done.acknowledged(line, 0, line);
     }
-    done.failed(4, 0, new RecordTooLargeException("too large"));
-    assertThat(done.sentence())
+    done.recordFailure(4, 0, new RecordTooLargeException("too large"));
+    assertThat(done.describeWrittenLines())
         .isEqualTo("Of the input, lines 1 to 3, 5, 8 to 9, 11 were written.");
-    done.failed(6, 1, new TimeoutException("no answer"));
-    done.failed(7, 1, new KafkaException("closed"));
-    assertThat(done.sentence())
+    done.recordFailure(6, 1, new TimeoutException("no answer"));
+    done.recordFailure(7, 1, new KafkaException("closed"));
+    assertThat(done.describeWrittenLines())
         .isEqualTo(
             "Of the input, lines 1 to 3, 5, 8 to 9, 11 were written; lines 6 to 7 may have been.");
     assertThat(done.failure().orElseThrow().sentence())
@@ -111,8 +111,8 @@ class LinesTest {
   @Test
   void aLineThatMayHaveBeenWrittenIsNotCalledUnwritten() {
     Acknowledgements done = new Acknowledgements("written");
-    done.failed(1, 0, new TimeoutException("no answer"));
-    assertThat(done.sentence())
+    done.recordFailure(1, 0, new TimeoutException("no answer"));
+    assertThat(done.describeWrittenLines())
         .isEqualTo("No line was acknowledged; line 1 may have been written.");
   }
 

@@ -38,7 +38,7 @@ class StartCheckTest {
   void kafkasOwnPortsAreAnObstacleOnlyAfterItHasStopped() {
     assertThat(check().obstacles()).isEmpty();
     assertThat(check().notes()).isEmpty();
-    assertThat(world.call(() -> StartCheck.afterKafkaHasStopped(world, file())).obstacles())
+    assertThat(world.call(() -> StartCheck.checkAfterKafkaStopped(world, file())).obstacles())
         .singleElement()
         .asString()
         .contains("local:9092 of listeners cannot be bound");
@@ -66,7 +66,7 @@ class StartCheckTest {
   void theControllersPortMustBeFreeUnlessKafkaHasIt() {
     occupy(9093);
     assertThat(check().obstacles()).singleElement().asString().contains("9093", "cannot be bound");
-    assertThat(world.call(() -> StartCheck.whileKafkaRuns(world, file(), false)).obstacles())
+    assertThat(world.call(() -> StartCheck.checkWhileKafkaRuns(world, file(), false)).obstacles())
         .isEmpty();
   }
 
@@ -97,7 +97,7 @@ class StartCheckTest {
   }
 
   private Findings check() {
-    return world.call(() -> StartCheck.whileKafkaRuns(world, file(), true));
+    return world.call(() -> StartCheck.checkWhileKafkaRuns(world, file(), true));
   }
 
   private NodeFile file() throws Exception {

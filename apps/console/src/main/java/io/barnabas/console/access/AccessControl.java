@@ -77,11 +77,11 @@ public final class AccessControl implements AutoCloseable {
    * Returns whether the console accepts this name in a Host header. This prevents DNS rebinding, by
    * which a web page can make a browser send requests here under that page's own name.
    */
-  public boolean knowsHost(String name) {
+  public boolean acceptsHostName(String name) {
     return !name.isEmpty()
         && (policy.hostNames().contains(name)
             || Peer.isLoopbackName(name)
-            || Peer.literal(name).isPresent());
+            || Peer.parseIpLiteral(name).isPresent());
   }
 
   /**
@@ -115,7 +115,7 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /** How a user can sign in; empty if the cluster has no authentication. */
-    public Optional<List<String>> methods() {
+    public Optional<List<String>> signInMethods() {
       return cluster.authenticator().map(SaslLogins::methods);
     }
 
@@ -131,7 +131,7 @@ public final class AccessControl implements AutoCloseable {
      * Returns the key by which worker threads are shared fairly: the user's principal, or the
      * client's address if it is anonymous. Call it after {@link #identify}.
      */
-    public String owner() {
+    public String fairShareKey() {
       return user().map(name -> "User:" + name).orElseGet(peer::host);
     }
 
@@ -152,7 +152,7 @@ public final class AccessControl implements AutoCloseable {
         }
       } else if (id.isPresent()) {
         boolean isUnattended = request.head().header(UNATTENDED_HEADER).isPresent();
-        login = isUnattended ? sessions.find(id.get()) : sessions.use(id.get());
+        login = isUnattended ? sessions.find(id.get()) : sessions.findAndTouch(id.get());
         if (login.isPresent() && !authenticator.get().isCurrent(login.get())) {
           login = authenticate(authenticator.get(), login.get().credentials());
           login.ifPresentOrElse(it -> sessions.renew(id.get(), it), () -> sessions.end(id.get()));
@@ -209,7 +209,7 @@ public final class AccessControl implements AutoCloseable {
       attempts.chargeAttempt(peer.address(), credentials);
       attempts.refund(peer.address(), credentials);
       List<Login> accepted = new ArrayList<>();
-      onWorker(() -> {
+      runOnSignInWorker(() -> {
         attempts.chargeAttempt(peer.address(), credentials);
         authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add);
         if (!accepted.isEmpty()) {
@@ -229,12 +229,12 @@ public final class AccessControl implements AutoCloseable {
     private Optional<Login> authenticate(SaslLogins authenticator, Credentials credentials)
         throws IOException {
       List<Login> accepted = new ArrayList<>();
-      onWorker(
+      runOnSignInWorker(
           () -> authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add));
       return accepted.stream().findFirst();
     }
 
-    private void onWorker(Workers.Task task) throws IOException {
+    private void runOnSignInWorker(Workers.Task task) throws IOException {
       if (!checks.run(peer.host(), reply, task)) {
         throw new ApiException(Code.UNAVAILABLE, "Too many sign-ins are running. Try again.");
       }

@@ -50,16 +50,16 @@ final class ClientPool {
     if (!monitor.locked(() -> bySettings.containsKey(route.settings()))) {
       requireReachable(route);
     }
-    UserClients clients = monitor.locked(() -> count(route, 1));
+    UserClients clients = monitor.locked(() -> adjustBorrowerCount(route, 1));
     closeIdle(_ -> bySettings.size() > MAX_USERS);
     return clients;
   }
 
   void giveBack(Route route) {
-    monitor.runLocked(() -> count(route, -1));
+    monitor.runLocked(() -> adjustBorrowerCount(route, -1));
   }
 
-  private UserClients count(Route route, int change) {
+  private UserClients adjustBorrowerCount(Route route, int change) {
     Entry old = bySettings.remove(route.settings());
     UserClients clients = old == null ? new UserClients(route) : old.clients();
     int borrowers = change + (old == null ? 0 : old.borrowers());

@@ -87,7 +87,7 @@ public final class NodeCluster implements Cluster {
         .orElseThrow(() -> new ApiException(Code.UNAVAILABLE, state.sentence()));
   }
 
-  private static Stream<Endpoint> forClients(BrokerImage broker) {
+  private static Stream<Endpoint> clientEndpoints(BrokerImage broker) {
     return broker.endpoints().stream()
         .filter(each -> !each.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER));
   }
@@ -120,7 +120,7 @@ public final class NodeCluster implements Cluster {
     ClusterImage image = node.controller().image();
     requireNoHostBypass(image, login, peer);
     if (!settings.cluster().isBroker()) {
-      return toBrokers(image, peer);
+      return routeToOtherBrokers(image, peer);
     }
     Endpoint endpoint =
         ownEndpoints(node).stream()
@@ -131,7 +131,7 @@ public final class NodeCluster implements Cluster {
                     Code.FORBIDDEN,
                     "The setting console.listener.name must name an advertised listener."));
     boolean isOnlyBroker = image.brokers().keySet().equals(Set.of(settings.nodeId()));
-    InetSocketAddress address = isOnlyBroker ? bound(node, endpoint) : advertised(endpoint);
+    InetSocketAddress address = isOnlyBroker ? boundAddress(node, endpoint) : advertised(endpoint);
     return Route.plaintext(address, List.of(address), peer)
         .with(Map.of("security.protocol", endpoint.securityProtocol()))
         .with(login.map(ClientSecurity::sasl).orElse(Map.of()))
@@ -164,12 +164,12 @@ public final class NodeCluster implements Cluster {
    * Returns a route to the brokers' PLAINTEXT listeners. It is used on a controller-only node of a
    * cluster without authentication.
    */
-  private Route toBrokers(ClusterImage image, Peer peer) {
+  private Route routeToOtherBrokers(ClusterImage image, Peer peer) {
     List<InetSocketAddress> brokers =
         image.brokers().values().stream()
             .sorted(Comparator.comparing(BrokerImage::fenced).thenComparingInt(BrokerImage::id))
             .flatMap(broker ->
-                forClients(broker)
+                clientEndpoints(broker)
                     .filter(each -> each.securityProtocol().equals(PLAINTEXT))
                     .filter(each -> onlyListener.stream().allMatch(each.listener()::equals))
                     .limit(1))
@@ -191,7 +191,7 @@ public final class NodeCluster implements Cluster {
    * broker. A container often cannot reach its advertised address, and such a broker reports to the
    * console the address that it connected to.
    */
-  private InetSocketAddress bound(NodeParts node, Endpoint endpoint) {
+  private InetSocketAddress boundAddress(NodeParts node, Endpoint endpoint) {
     int index =
         settings.listeners().stream()
             .map(ListenerAddress::name)

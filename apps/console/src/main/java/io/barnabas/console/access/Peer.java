@@ -34,11 +34,11 @@ public record Peer(InetAddress address, boolean isProxied, boolean isEncrypted) 
   static boolean isLoopbackName(String name) {
     return name.equals("localhost")
         || name.endsWith(".localhost")
-        || literal(name).filter(InetAddress::isLoopbackAddress).isPresent();
+        || parseIpLiteral(name).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
   /** Parses the text as an IP address without a DNS lookup. Returns empty if it is a host name. */
-  static Optional<InetAddress> literal(String text) {
+  static Optional<InetAddress> parseIpLiteral(String text) {
     try {
       return Optional.of(InetAddress.ofLiteral(text));
     } catch (IllegalArgumentException e) {

@@ -42,7 +42,7 @@ public final class RequestCaller implements Caller, AutoCloseable {
    * The longer client timeouts for slow admin operations. Both expire before the browser's own
    * timeout.
    */
-  private static final Map<String, String> PATIENCE =
+  private static final Map<String, String> LONG_TIMEOUTS =
       Map.of("request.timeout.ms", "25000", "default.api.timeout.ms", "55000");
 
   private final World world;
@@ -84,9 +84,9 @@ public final class RequestCaller implements Caller, AutoCloseable {
   }
 
   @Override
-  public Admin patientAdmin() {
+  public Admin adminWithLongTimeouts() {
     if (patientClients == null) {
-      patientClients = pool.borrow(route().with(PATIENCE));
+      patientClients = pool.borrow(route().with(LONG_TIMEOUTS));
     }
     return patientClients.admin();
   }
@@ -146,7 +146,7 @@ public final class RequestCaller implements Caller, AutoCloseable {
       pool.giveBack(route());
     }
     if (patientClients != null) {
-      pool.giveBack(route().with(PATIENCE));
+      pool.giveBack(route().with(LONG_TIMEOUTS));
     }
     if (probe != null) {
       probe.close();

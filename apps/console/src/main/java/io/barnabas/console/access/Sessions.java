@@ -71,7 +71,7 @@ final class Sessions {
    * Returns a session's login and resets its idle timer. Returns empty if the session does not
    * exist or has expired.
    */
-  Optional<Login> use(String id) {
+  Optional<Login> findAndTouch(String id) {
     long nowNanos = world.clock().nanoTime();
     return lock.locked(() -> {
       Session found = byId.remove(id);

@@ -79,7 +79,7 @@ final class ChangeEndpoints {
             Growth.class,
             Topics.Grown.class,
             (caller, in) ->
-                Topics.addPartitions(caller.patientAdmin(), in.topic(), in.partitions())),
+                Topics.addPartitions(caller.adminWithLongTimeouts(), in.topic(), in.partitions())),
         Endpoint.state(
             "/topics/{topic}/deletion",
             "What is lost if the topic is deleted, and the id that its deletion needs.",
@@ -92,7 +92,7 @@ final class ChangeEndpoints {
             Deletion.class,
             Deletion.class,
             (caller, in) -> {
-              TopicDeletion.confirm(caller.patientAdmin(), in.topic(), in.id());
+              TopicDeletion.confirm(caller.adminWithLongTimeouts(), in.topic(), in.id());
               return in;
             }));
   }
@@ -113,7 +113,7 @@ final class ChangeEndpoints {
             ConfirmedTrim.class,
             ConfirmedTrim.class,
             (caller, in) -> {
-              TopicTrim.confirm(caller.patientAdmin(), in.topic(), in.id(), in.partitions());
+              TopicTrim.confirm(caller.adminWithLongTimeouts(), in.topic(), in.id(), in.partitions());
               return in;
             }));
   }
@@ -167,7 +167,7 @@ final class ChangeEndpoints {
   private static CreatedTopic create(Caller caller, NewTopic in) {
     Topics.Created topic =
         Topics.create(
-                caller.patientAdmin(),
+                caller.adminWithLongTimeouts(),
                 List.of(in.topic()),
                 in.partitions(),
                 in.replicas(),

@@ -42,7 +42,7 @@ final class ClientEndpoints {
    * Returns the busiest clients that the responding nodes report, to preview which clients a change
    * of ACLs, users or quotas affects.
    */
-  static List<ClientView> known(Caller caller) {
+  static List<ClientView> busiestClients(Caller caller) {
     return ClientsView.read(caller.reports(), ClientsQuery.all()).clients();
   }
 

@@ -55,7 +55,7 @@ final class GroupChangeEndpoints {
             WantedRedrive.class,
             QueueRedrive.class,
             (caller, in) ->
-                QueueRedrive.plan(means(caller), in.group(), in.compacted(), in.trusted())),
+                QueueRedrive.plan(redriveResources(caller), in.group(), in.compacted(), in.trusted())),
         Endpoint.transfer(
             "/redrives",
             "Sends back the dead letters in the ranges of a preview. Repeat the request with the"
@@ -64,7 +64,7 @@ final class GroupChangeEndpoints {
             QueueRedrive.class,
             (caller, in) ->
                 QueueRedrive.confirm(
-                    means(caller),
+                    redriveResources(caller),
                     in.group(),
                     in.compacted(),
                     in.trusted(),
@@ -85,7 +85,7 @@ final class GroupChangeEndpoints {
     }
   }
 
-  private static QueueRedrive.StepResources means(Caller caller) {
+  private static QueueRedrive.StepResources redriveResources(Caller caller) {
     Clock clock = caller.world().clock();
     long endNanos = clock.nanoTime() + REDRIVE_STEP_NANOS;
     return new QueueRedrive.StepResources(

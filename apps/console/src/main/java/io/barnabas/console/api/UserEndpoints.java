@@ -46,7 +46,7 @@ final class UserEndpoints {
             UserEffect.class,
             (caller, input) ->
                 UserEffect.of(
-                    caller.admin(), needed(caller), ClientEndpoints.known(caller), input.user())),
+                    caller.admin(), readProtectedUsers(caller), ClientEndpoints.busiestClients(caller), input.user())),
         Endpoint.put(
             "/users",
             "Creates a user, or replaces its password. That of the nodes' own user needs force.",
@@ -72,7 +72,7 @@ final class UserEndpoints {
 
   private static UserName setPassword(Caller caller, NewPassword input) {
     if (!input.force()) {
-      refuse(needed(caller).passwordRisk(input.user()));
+      refuseIfRisky(readProtectedUsers(caller).passwordRisk(input.user()));
     }
     Users.setPassword(caller.admin(), input.user(), input.password());
     return new UserName(input.user());
@@ -80,18 +80,18 @@ final class UserEndpoints {
 
   private static Users.Deleted delete(Caller caller, UserDeletion input) {
     if (!input.force()) {
-      refuse(needed(caller).deletionRisk(input.user()));
+      refuseIfRisky(readProtectedUsers(caller).deletionRisk(input.user()));
     }
     return Users.delete(caller.admin(), input.user());
   }
 
-  private static void refuse(Optional<String> risk) {
+  private static void refuseIfRisky(Optional<String> risk) {
     if (risk.isPresent()) {
       throw new AdminException(risk.get() + " Nothing was changed. To go on anyway, set force.");
     }
   }
 
-  private static ProtectedUsers needed(Caller caller) {
+  private static ProtectedUsers readProtectedUsers(Caller caller) {
     try (NodeClient client = new NodeClient(caller.clientProperties(), true)) {
       return ProtectedUsers.read(caller.admin(), client);
     }

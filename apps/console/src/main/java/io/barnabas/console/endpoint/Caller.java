@@ -26,7 +26,7 @@ public interface Caller {
    * Returns a shared admin client with long timeouts, as changes of many partitions need. It
    * therefore also waits long for an unresponsive node.
    */
-  Admin patientAdmin();
+  Admin adminWithLongTimeouts();
 
   /**
    * Returns the client for nodes' diagnostic reports that the user's requests share. The handler

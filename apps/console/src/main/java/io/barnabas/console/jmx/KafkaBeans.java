@@ -36,7 +36,7 @@ public final class KafkaBeans {
    * Registers the MBeans of a node that serves, if there is an agent. They last as long as the
    * process.
    */
-  public static void registerIfRead(World world, int nodeId, NodeWatch watch) {
+  public static void registerIfAgentPresent(World world, int nodeId, NodeWatch watch) {
     boolean isRead =
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .anyMatch(option -> AGENTS.stream().anyMatch(option::startsWith));
@@ -79,7 +79,7 @@ public final class KafkaBeans {
   }
 
   private static Bean bean(NodeMetric metric, Clock clock) {
-    String name = metric.name().ofBean();
+    String name = metric.name().mbeanName();
     return switch (metric.kind()) {
       case BeanKind.Gauge type -> new Gauge(name, type, metric.value());
       case BeanKind.Meter kind -> new Meter(Bean.named(name), kind, clock);

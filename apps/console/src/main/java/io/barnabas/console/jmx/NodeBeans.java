@@ -62,10 +62,10 @@ final class NodeBeans {
   /** The MBeans that should exist now. */
   List<BeanSet> current() {
     List<BeanSet> all = new ArrayList<>();
-    all.add(new BeanSet("queues", this::queues));
-    all.add(new BeanSet("fetches", this::fetches));
-    all.add(new BeanSet("disks", this::disks));
-    all.add(new BeanSet("quorum", this::quorum));
+    all.add(new BeanSet("queues", this::requestQueueBeans));
+    all.add(new BeanSet("fetches", this::fetchBeans));
+    all.add(new BeanSet("disks", this::diskBeans));
+    all.add(new BeanSet("quorum", this::quorumBeans));
     Stream.of(
             FREQUENT.stream(),
             FETCHES.stream(),
@@ -73,7 +73,7 @@ final class NodeBeans {
                 .map(it -> it.labels().getFirst()))
         .flatMap(each -> each)
         .distinct()
-        .forEach(api -> all.add(new BeanSet(List.of("times", api), () -> times(api))));
+        .forEach(api -> all.add(new BeanSet(List.of("times", api), () -> requestTimeBeans(api))));
     all.addAll(counts("requests", "RequestsPerSec", "version"));
     all.addAll(counts("request-errors", "ErrorsPerSec", "error"));
     for (String listener : parts.clients().connectionsByListener().keySet()) {
@@ -82,7 +82,7 @@ final class NodeBeans {
     return all;
   }
 
-  private List<Bean> times(String api) {
+  private List<Bean> requestTimeBeans(String api) {
     List<Bean> all = new ArrayList<>();
     TIMES.forEach((name, counter) ->
         all.add(
@@ -103,7 +103,7 @@ final class NodeBeans {
     return Meter.ofNewCount(name, "requests", counters.count(key.kind(), api, second)::sum, clock);
   }
 
-  private List<Bean> queues() {
+  private List<Bean> requestQueueBeans() {
     String channel = "kafka.network:type=RequestChannel,name=";
     ClientServer clients = parts.clients();
     List<Bean> all = new ArrayList<>();
@@ -118,7 +118,7 @@ final class NodeBeans {
     return all;
   }
 
-  private List<Bean> fetches() {
+  private List<Bean> fetchBeans() {
     String fetchers = "kafka.server:type=ReplicaFetcherManager,name=";
     Replicas replicas = parts.replicas();
     List<Bean> all = new ArrayList<>();
@@ -141,7 +141,7 @@ final class NodeBeans {
     return all;
   }
 
-  private List<Bean> disks() {
+  private List<Bean> diskBeans() {
     String flushes = "kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs";
     List<Bean> all = new ArrayList<>();
     all.add(new Timer(flushes, counters.durations("journal-write-time"), clock));
@@ -155,7 +155,7 @@ final class NodeBeans {
     return all;
   }
 
-  private List<Bean> quorum() {
+  private List<Bean> quorumBeans() {
     QuorumMetrics quorum = new QuorumMetrics(nodeId, counters, clock::nanoTime);
     Mutex reading = new Mutex();
     String events = "kafka.controller:type=ControllerEventManager,name=EventQueue";

@@ -60,7 +60,7 @@ final class TopicBeans {
     for (NodeMetric each : ofNode) {
       if (each.byTopic().isPresent() && each.kind() instanceof BeanKind.Meter meter) {
         TrafficCounters.Kind kind = each.byTopic().get();
-        String name = each.name().ofBean() + ",topic=" + topic;
+        String name = each.name().mbeanName() + ",topic=" + topic;
         all.add(
             Meter.ofNewCount(
                 name, meter.eventType(), () -> (double) traffic.ofTopic(topic, kind), clock));
@@ -71,23 +71,23 @@ final class TopicBeans {
 
   private List<Bean> partition(TopicIdPartition id) {
     return List.of(
-        ofLog(id, "Size", LONG, it -> it.log().sizeBytes()),
-        ofLog(id, "LogStartOffset", LONG, it -> it.log().view().logStartOffset()),
-        ofLog(id, "LogEndOffset", LONG, it -> it.log().view().logEndOffset()),
-        ofLog(id, "NumLogSegments", INTEGER, it -> it.log().segmentCount()),
+        logGauge(id, "Size", LONG, it -> it.log().sizeBytes()),
+        logGauge(id, "LogStartOffset", LONG, it -> it.log().view().logStartOffset()),
+        logGauge(id, "LogEndOffset", LONG, it -> it.log().view().logEndOffset()),
+        logGauge(id, "NumLogSegments", INTEGER, it -> it.log().segmentCount()),
         gauge(
             "cluster:type=Partition,name=LastStableOffsetLag",
             id,
             LONG,
             it -> Math.max(0, it.highWatermark() - it.lastStableOffset())),
-        ofLeader(id, "ReplicasCount", ReplicationHealth::replicas),
-        ofLeader(id, "InSyncReplicasCount", ReplicationHealth::inSync),
-        ofLeader(id, "UnderReplicated", it -> it.isUnderReplicated() ? 1 : 0),
-        ofLeader(id, "UnderMinIsr", it -> it.isUnderMinIsr() ? 1 : 0),
-        ofLeader(id, "AtMinIsr", it -> it.isAtMinIsr() ? 1 : 0));
+        leaderOnlyGauge(id, "ReplicasCount", ReplicationHealth::replicas),
+        leaderOnlyGauge(id, "InSyncReplicasCount", ReplicationHealth::inSync),
+        leaderOnlyGauge(id, "UnderReplicated", it -> it.isUnderReplicated() ? 1 : 0),
+        leaderOnlyGauge(id, "UnderMinIsr", it -> it.isUnderMinIsr() ? 1 : 0),
+        leaderOnlyGauge(id, "AtMinIsr", it -> it.isAtMinIsr() ? 1 : 0));
   }
 
-  private Bean ofLog(
+  private Bean logGauge(
       TopicIdPartition id, String name, BeanKind.Gauge type, ToLongFunction<Replica> value) {
     return gauge("log:type=Log,name=" + name, id, type, value);
   }
@@ -96,7 +96,7 @@ final class TopicBeans {
    * Creates a partition gauge that only the leader reports. As in Kafka, followers report 0, so
    * that each partition counts once in the cluster.
    */
-  private Bean ofLeader(
+  private Bean leaderOnlyGauge(
       TopicIdPartition id, String name, Function<ReplicationHealth, Integer> value) {
     return gauge(
         "cluster:type=Partition,name=" + name,

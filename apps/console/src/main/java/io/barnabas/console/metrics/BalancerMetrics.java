@@ -28,11 +28,11 @@ final class BalancerMetrics {
         "Time that these copies take at the present rate; NaN if none is running.",
         left == 0 ? 0 : copies.bytesPerSecond() == 0 ? Double.NaN : left / copies.bytesPerSecond());
     if (parts.controller().isActive()) {
-      state(image.balancer(), text);
+      writeBalancerState(image.balancer(), text);
     }
   }
 
-  private static void state(BalancerImage balancer, MetricText text) throws IOException {
+  private static void writeBalancerState(BalancerImage balancer, MetricText text) throws IOException {
     gauge(text, "running_moves", "Moves that have begun.", balancer.running().size());
     gauge(text, "queued_moves", "Moves that wait for their turn.", balancer.queued().size());
     gauge(text, "paused", "1 while the balancer is paused.", balancer.isPaused() ? 1 : 0);
@@ -50,6 +50,6 @@ final class BalancerMetrics {
 
   private static void gauge(MetricText text, String name, String meaning, double value)
       throws IOException {
-    text.single(PREFIX + name, MetricType.GAUGE, meaning, value);
+    text.writeSingleSample(PREFIX + name, MetricType.GAUGE, meaning, value);
   }
 }

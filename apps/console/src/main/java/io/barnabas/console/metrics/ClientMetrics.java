@@ -118,7 +118,7 @@ public final class ClientMetrics implements ClientMetricsReceiver {
     } finally {
       lock.unlock();
     }
-    text.single(
+    text.writeSingleSample(
         "barnabas_client_metrics_omitted_total",
         MetricType.COUNTER,
         "Pushes of client metrics that exceeded this page's limit.",

@@ -18,7 +18,7 @@ final class ClientNames {
    * names outside {@code org.apache.kafka} get the prefix {@code client_}.
    */
   static String metric(String name) {
-    String allowed = allowed(name);
+    String allowed = sanitizeName(name);
     return allowed.startsWith("org_apache_kafka_") ? allowed : "client_" + allowed;
   }
 
@@ -36,14 +36,14 @@ final class ClientNames {
   static Map<String, String> labels(Map<String, String> ofClient, Map<String, String> attributes) {
     Map<String, String> all = new LinkedHashMap<>(ofClient);
     attributes.forEach((name, value) -> {
-      String allowed = allowed(name);
+      String allowed = sanitizeName(name);
       boolean isPlain = !allowed.isEmpty() && Character.isLetter(allowed.charAt(0));
       all.putIfAbsent(isPlain ? allowed : "label_" + allowed, value);
     });
     return all;
   }
 
-  private static String allowed(String name) {
+  private static String sanitizeName(String name) {
     return name.replaceAll("[^a-zA-Z0-9_]", "_");
   }
 }

@@ -60,17 +60,17 @@ final class ConnectionMetrics {
         "client_software_version",
         libraries,
         text);
-    text.single(
+    text.writeSingleSample(
         "kafka_network_requestchannel_requestqueuesize",
         MetricType.GAUGE,
         "Large requests that wait for heap memory.",
         (double) counters.count("queued-requests").sum());
-    text.single(
+    text.writeSingleSample(
         "kafka_network_requestchannel_responsequeuesize",
         MetricType.GAUGE,
         "Responses that are ready and wait in the response queue.",
         server.waitingResponses());
-    text.single(
+    text.writeSingleSample(
         "barnabas_network_buffer_bytes",
         MetricType.GAUGE,
         "Memory outside the heap that connections use for requests and responses.",

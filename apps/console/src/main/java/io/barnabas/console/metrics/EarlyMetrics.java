@@ -61,7 +61,7 @@ public final class EarlyMetrics {
       recentIdleNanos = new WindowBaseline<>(clock::nanoTime);
       readAtNanos = clock.nanoTime();
       cpuNanos = ProcessMetrics.cpuNanos();
-      var _ = recentIdleNanos.since(0L);
+      var _ = recentIdleNanos.recordAndGetBaseline(0L);
     }
 
     /** The time that an average processor has been idle. Only grows. */
@@ -88,7 +88,7 @@ public final class EarlyMetrics {
       lock.lock();
       try {
         long now = idleNanos();
-        WindowBaseline.Reading<Long> before = recentIdleNanos.since(now);
+        WindowBaseline.Reading<Long> before = recentIdleNanos.recordAndGetBaseline(now);
         double elapsedNanos = clock.nanoTime() - before.atNanos();
         return elapsedNanos > 0 ? Math.clamp((now - before.value()) / elapsedNanos, 0, 1) : 1;
       } finally {

@@ -161,13 +161,13 @@ final class GroupMetrics {
   }
 
   private void writeStates(MetricText text) throws IOException {
-    text.single(
+    text.writeSingleSample(
         CLASSIC_GROUPS,
         MetricType.GAUGE,
         "Groups of the classic protocol that this node coordinates.",
         classicGroups);
     for (String state : CLASSIC_STATES) {
-      text.single(
+      text.writeSingleSample(
           CLASSIC_GROUPS + state.toLowerCase(Locale.ROOT),
           MetricType.GAUGE,
           "Groups of the classic protocol in the state " + state + ".",

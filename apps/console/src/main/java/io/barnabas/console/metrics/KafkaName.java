@@ -28,27 +28,27 @@ public record KafkaName(String domain, String type, String name, String tags) {
   }
 
   /** Returns the Prometheus name that the usual jmx_exporter rules give this metric. */
-  String inPrometheus() {
+  String prometheusName() {
     String ending = isCounter() ? "_total" : name.endsWith(SHARE) ? "_percent" : "";
     String stem = name.replace(COUNTER, "").replace(SHARE, "");
-    return inPrometheus(stem + ending);
+    return prometheusName(stem + ending);
   }
 
   /**
    * Returns the Prometheus name that the rules of jmx-monitoring-stacks give this metric. They keep
    * suffixes such as PerSec.
    */
-  String inMonitoringStacks() {
-    return inPrometheus(name);
+  String monitoringStacksName() {
+    return prometheusName(name);
   }
 
-  private String inPrometheus(String lastPart) {
+  private String prometheusName(String lastPart) {
     return ("kafka_" + domain + "_" + type + "_" + lastPart)
         .toLowerCase(Locale.ROOT)
         .replace('-', '_');
   }
 
-  public String ofBean() {
+  public String mbeanName() {
     return "kafka.%s:type=%s,name=%s%s".formatted(domain, type, name, tags);
   }
 }

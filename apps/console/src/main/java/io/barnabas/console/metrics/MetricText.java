@@ -36,7 +36,7 @@ final class MetricText {
   }
 
   /** Writes a complete metric that has one sample without labels. */
-  void single(String metric, MetricType type, String meaning, double value) throws IOException {
+  void writeSingleSample(String metric, MetricType type, String meaning, double value) throws IOException {
     begin(metric, type, meaning);
     sample(Labels.NONE, value);
   }
@@ -80,21 +80,21 @@ final class MetricText {
     }
     put(name);
     put(labels.bytes());
-    put(" " + inWords(value) + "\n");
+    put(" " + formatDouble(value) + "\n");
   }
 
   /**
    * Writes a sample under the current metric's name plus a suffix, such as a summary's {@code _sum}
    * or {@code _count}.
    */
-  void part(String suffix, Labels labels, double value) throws IOException {
+  void writeSuffixedSample(String suffix, Labels labels, double value) throws IOException {
     byte[] whole = name;
     name = (new String(whole, UTF_8) + suffix).getBytes(UTF_8);
     sample(labels, value);
     name = whole;
   }
 
-  private static String inWords(double value) {
+  private static String formatDouble(double value) {
     if (Double.isInfinite(value)) {
       return value > 0 ? "+Inf" : "-Inf";
     }

@@ -73,9 +73,9 @@ public final class Metrics {
   /** Writes all metrics. Must run on a platform thread, because that takes long. */
   public void write(Reply.Target target) throws IOException {
     MetricText text = new MetricText(target);
-    node(text);
-    tasks(text);
-    certificates(text);
+    writeNodeMetrics(text);
+    writeTaskMetrics(text);
+    writeCertificateExpiries(text);
     new ProcessMetrics(files, world.heap()).write(text);
     Optional<NodeParts> parts = watch.parts();
     if (parts.isPresent()) {
@@ -93,13 +93,13 @@ public final class Metrics {
         NodeMetrics.ofPage(parts, world.counters(), partitions.counts(), cluster)) {
       write(each, topics, text);
     }
-    following(parts.replicas().fetcherStats(), text);
+    writeFetcherMetrics(parts.replicas().fetcherStats(), text);
     ConnectionMetrics.write(parts.clients(), world.counters(), text);
     QuotaMetrics.write(world.clock(), parts, text);
-    disks(parts, text);
+    writeDataDirectoryMetrics(parts, text);
     if (cluster.isActive()) {
-      cluster(cluster, text);
-      failures(parts.controller().history(), text);
+      writeClusterMetrics(cluster, text);
+      writeRecentBrokerFailures(parts.controller().history(), text);
     }
     BalancerMetrics.write(parts, settings.nodeId(), world.clock().wallTimeMillis(), text);
     GroupMetrics.write(parts, text);
@@ -134,7 +134,7 @@ public final class Metrics {
     MetricType type = metric.name().isCounter() ? MetricType.COUNTER : MetricType.GAUGE;
     double value = metric.value().getAsDouble();
     for (String name : metric.namesInPrometheus()) {
-      text.single(name, type, metric.meaning(), value);
+      text.writeSingleSample(name, type, metric.meaning(), value);
       if (metric.byTopic().isPresent()) {
         text.samples(topics, metric.byTopic().get().index());
       }
@@ -145,11 +145,11 @@ public final class Metrics {
    * Writes the metrics of the node's state, requests and disk I/O, which are available even while
    * it is starting.
    */
-  private void node(MetricText text) throws IOException {
+  private void writeNodeMetrics(MetricText text) throws IOException {
     for (NodeMetric each : early) {
       double value = each.value().getAsDouble();
       for (String name : each.namesInPrometheus()) {
-        text.single(name, MetricType.GAUGE, each.meaning(), value);
+        text.writeSingleSample(name, MetricType.GAUGE, each.meaning(), value);
       }
     }
     lock.lock();
@@ -163,14 +163,14 @@ public final class Metrics {
     } finally {
       lock.unlock();
     }
-    disk(text, "read", "Bytes that the process has read from disks.", files.diskReadBytes());
-    disk(text, "write", "Bytes that the process has written to disks.", files.diskWriteBytes());
+    writeDiskIoBytes(text, "read", "Bytes that the process has read from disks.", files.diskReadBytes());
+    writeDiskIoBytes(text, "write", "Bytes that the process has written to disks.", files.diskWriteBytes());
   }
 
-  private static void disk(MetricText text, String way, String meaning, OptionalLong bytes)
+  private static void writeDiskIoBytes(MetricText text, String way, String meaning, OptionalLong bytes)
       throws IOException {
     if (bytes.isPresent()) {
-      text.single(
+      text.writeSingleSample(
           "kafka_server_kafkaserver_linux_disk_" + way + "_bytes",
           MetricType.GAUGE,
           meaning,
@@ -178,13 +178,13 @@ public final class Metrics {
     }
   }
 
-  private static void following(FetcherStats following, MetricText text) throws IOException {
-    ofFetchers(
+  private static void writeFetcherMetrics(FetcherStats following, MetricText text) throws IOException {
+    writeFetcherGauge(
         "maxlag",
         "Most records that a follower here lacked after its last fetch.",
         (double) following.maxLagRecords(),
         text);
-    ofFetchers(
+    writeFetcherGauge(
         "minfetchrate",
         "Fetches in a second from the leader that responds least often.",
         following.minFetchesPerSecond(),
@@ -195,13 +195,13 @@ public final class Metrics {
    * Writes one gauge of the replica fetchers. Its label is spelled {@code clientid}, because only
    * the dashboards of jmx-monitoring-stacks read it.
    */
-  private static void ofFetchers(String name, String meaning, double value, MetricText text)
+  private static void writeFetcherGauge(String name, String meaning, double value, MetricText text)
       throws IOException {
     text.begin("kafka_server_replicafetchermanager_" + name, MetricType.GAUGE, meaning);
     text.sample(Labels.of("clientid", "Replica"), value);
   }
 
-  private void disks(NodeParts parts, MetricText text) throws IOException {
+  private void writeDataDirectoryMetrics(NodeParts parts, MetricText text) throws IOException {
     text.begin(
         "barnabas_log_directory_unanswered_seconds",
         MetricType.GAUGE,
@@ -230,12 +230,12 @@ public final class Metrics {
           "barnabas_log_directory_free_bytes",
           MetricType.GAUGE,
           "Free disk space of a data directory.");
-      sizes(parts, text, world.disk()::usableBytes);
+      writeDiskSizes(parts, text, world.disk()::usableBytes);
       text.begin(
           "barnabas_log_directory_size_bytes",
           MetricType.GAUGE,
           "Size of the disk of a data directory.");
-      sizes(parts, text, world.disk()::totalBytes);
+      writeDiskSizes(parts, text, world.disk()::totalBytes);
     }
   }
 
@@ -243,7 +243,7 @@ public final class Metrics {
     long of(Path directory) throws IOException;
   }
 
-  private static void sizes(NodeParts parts, MetricText text, DiskSize size) throws IOException {
+  private static void writeDiskSizes(NodeParts parts, MetricText text, DiskSize size) throws IOException {
     for (LogDirectory each : parts.directories().all()) {
       long bytes;
       try {
@@ -264,8 +264,8 @@ public final class Metrics {
    * Writes the cluster-wide metrics that only the active controller reports: kafka_exporter's
    * brokers and topics, and the offline partitions.
    */
-  private static void cluster(ClusterCounts cluster, MetricText text) throws IOException {
-    text.single(
+  private static void writeClusterMetrics(ClusterCounts cluster, MetricText text) throws IOException {
+    text.writeSingleSample(
         "kafka_brokers", MetricType.GAUGE, "Brokers of the cluster.", cluster.brokers().size());
     text.begin("kafka_broker_info", MetricType.GAUGE, "1 for each broker, with its first address.");
     for (BrokerImage broker : cluster.brokers()) {
@@ -279,7 +279,7 @@ public final class Metrics {
         0);
   }
 
-  private void tasks(MetricText text) throws IOException {
+  private void writeTaskMetrics(MetricText text) throws IOException {
     List<Outcomes> tasks = world.tasks().outcomes();
     text.begin(
         "barnabas_task_failing", MetricType.GAUGE, "1 while a background task keeps failing.");
@@ -299,7 +299,7 @@ public final class Metrics {
     }
   }
 
-  private void certificates(MetricText text) throws IOException {
+  private void writeCertificateExpiries(MetricText text) throws IOException {
     text.begin(
         "barnabas_certificate_expiry_timestamp_seconds",
         MetricType.GAUGE,
@@ -313,7 +313,7 @@ public final class Metrics {
     return Labels.of("task", outcomes.task().name());
   }
 
-  private void failures(ClusterHistory history, MetricText text) throws IOException {
+  private void writeRecentBrokerFailures(ClusterHistory history, MetricText text) throws IOException {
     long sinceMs = world.clock().wallTimeMillis() - Flapping.WINDOW_MS;
     Map<Integer, List<ClusterEvent>> recent =
         history

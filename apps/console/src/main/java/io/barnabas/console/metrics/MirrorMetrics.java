@@ -48,7 +48,7 @@ final class MirrorMetrics {
       }
     }
     if (isActiveController) {
-      for (Gauge<MirrorState> gauge : ofController(report.topics())) {
+      for (Gauge<MirrorState> gauge : activeControllerGauges(report.topics())) {
         text.begin(PREFIX + gauge.name(), MetricType.GAUGE, gauge.meaning());
         for (MirrorState mirror : report.mirrors()) {
           text.sample(Labels.of("mirror", mirror.name()), gauge.value().applyAsDouble(mirror));
@@ -57,7 +57,7 @@ final class MirrorMetrics {
     }
   }
 
-  private static List<Gauge<MirrorState>> ofController(List<TopicState> topics) {
+  private static List<Gauge<MirrorState>> activeControllerGauges(List<TopicState> topics) {
     return List.of(
         new Gauge<>("paused", "1 while the mirror is paused.", it -> it.isPaused() ? 1 : 0),
         new Gauge<>(
@@ -69,22 +69,22 @@ final class MirrorMetrics {
         new Gauge<>(
             "differing_topics",
             "Selected topics without a copy, or whose copy keeps other records than the source.",
-            MirrorMetrics::differing),
+            MirrorMetrics::countDifferingTopics),
         new Gauge<>(
             "topics_with_gaps",
             "Topics whose copy has skipped records that the source had deleted.",
-            MirrorMetrics::withGaps),
+            MirrorMetrics::countTopicsWithGaps),
         new Gauge<>(
             "stopped_partitions",
             "Partitions that are no longer copied.",
-            it -> stopped(it, topics)));
+            it -> countStoppedPartitions(it, topics)));
   }
 
   private static int has(MirrorState mirror, Kind kind) {
     return mirror.notes().stream().anyMatch(note -> note.kind() == kind) ? 1 : 0;
   }
 
-  private static int differing(MirrorState mirror) {
+  private static int countDifferingTopics(MirrorState mirror) {
     return (int)
         mirror.notes().stream()
             .filter(note -> DIFFERENCES.stream().anyMatch(note.sentence()::startsWith))
@@ -93,14 +93,14 @@ final class MirrorMetrics {
             .count();
   }
 
-  private static int withGaps(MirrorState mirror) {
+  private static int countTopicsWithGaps(MirrorState mirror) {
     return (int)
         mirror.notes().stream()
             .filter(note -> note.sentence().startsWith(MirrorStatus.HAS_GAPS))
             .count();
   }
 
-  private static int stopped(MirrorState mirror, List<TopicState> topics) {
+  private static int countStoppedPartitions(MirrorState mirror, List<TopicState> topics) {
     return topics.stream()
         .filter(topic -> topic.mirror().equals(mirror.name()))
         .mapToInt(TopicState::stoppedPartitions)

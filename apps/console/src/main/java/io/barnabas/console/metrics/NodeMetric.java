@@ -37,8 +37,8 @@ public record NodeMetric(
   List<String> namesInPrometheus() {
     // A rate needs the suffix, because the plain name would stand for the meter's count.
     boolean isRate = kind instanceof BeanKind.Meter && !name.isCounter();
-    String second = name.inMonitoringStacks() + (isRate ? "_oneminuterate" : "");
-    String first = name.inPrometheus();
+    String second = name.monitoringStacksName() + (isRate ? "_oneminuterate" : "");
+    String first = name.prometheusName();
     return first.equals(second) ? List.of(first) : List.of(first, second);
   }
 

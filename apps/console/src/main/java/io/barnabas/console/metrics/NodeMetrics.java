@@ -49,13 +49,13 @@ public final class NodeMetrics {
   }
 
   private void addAll(Supplier<ReplicaCounts> replicas, Supplier<ClusterCounts> cluster) {
-    traffic();
-    replicas(replicas);
-    cluster(cluster);
-    replication();
-    conversions();
-    fetchSessions();
-    defects();
+    addTrafficMetrics();
+    addReplicaMetrics(replicas);
+    addClusterMetrics(cluster);
+    addReplicationMetrics();
+    addConversionMetrics();
+    addFetchSessionMetrics();
+    addMetadataErrorMetric();
   }
 
   private void add(String domain, String type, String name, String meaning, DoubleSupplier value) {
@@ -69,47 +69,47 @@ public final class NodeMetrics {
 
   // --- what clients write and read
 
-  private void traffic() {
-    traffic(
+  private void addTrafficMetrics() {
+    addTrafficMetrics(
         "MessagesInPerSec",
         "messages",
         "Records that clients wrote.",
         TrafficCounters.Kind.RECORDS_IN);
-    traffic(
+    addTrafficMetrics(
         "BytesInPerSec",
         "bytes",
         "Bytes of batches that clients wrote.",
         TrafficCounters.Kind.BYTES_IN);
-    traffic(
+    addTrafficMetrics(
         "BytesRejectedPerSec",
         "bytes",
         "Bytes of batches that were too large or corrupt.",
         TrafficCounters.Kind.BYTES_REJECTED);
-    traffic(
+    addTrafficMetrics(
         "BytesOutPerSec",
         "bytes",
         "Bytes of batches sent to consumers.",
         TrafficCounters.Kind.BYTES_OUT);
-    traffic(
+    addTrafficMetrics(
         "TotalProduceRequestsPerSec",
         "requests",
         "Writes to partitions.",
         TrafficCounters.Kind.WRITES);
-    traffic(
+    addTrafficMetrics(
         "TotalFetchRequestsPerSec", "requests", "Reads of partitions.", TrafficCounters.Kind.READS);
-    traffic(
+    addTrafficMetrics(
         "FailedProduceRequestsPerSec",
         "requests",
         "Refused writes to partitions that this node leads.",
         TrafficCounters.Kind.FAILED_WRITES);
-    traffic(
+    addTrafficMetrics(
         "FailedFetchRequestsPerSec",
         "requests",
         "Reads that failed because of the disk or corrupt data.",
         TrafficCounters.Kind.FAILED_READS);
   }
 
-  private void traffic(String name, String eventType, String meaning, TrafficCounters.Kind kind) {
+  private void addTrafficMetrics(String name, String eventType, String meaning, TrafficCounters.Kind kind) {
     TrafficCounters traffic = parts.replicas().traffic();
     all.add(
         NodeMetric.counter(
@@ -120,7 +120,7 @@ public final class NodeMetrics {
             .byTopic(kind));
   }
 
-  private void replication() {
+  private void addReplicationMetrics() {
     String type = "BrokerTopicMetrics";
     addCounter(
         new KafkaName("server", type, "ReplicationBytesInPerSec"),
@@ -138,7 +138,7 @@ public final class NodeMetrics {
    * Adds Kafka's message conversion metrics, which are always 0. As in Kafka 4, there is only one
    * record format.
    */
-  private void conversions() {
+  private void addConversionMetrics() {
     for (String name :
         List.of("ProduceMessageConversionsPerSec", "FetchMessageConversionsPerSec")) {
       all.add(
@@ -150,7 +150,7 @@ public final class NodeMetrics {
     }
   }
 
-  private void fetchSessions() {
+  private void addFetchSessionMetrics() {
     String type = "FetchSessionCache";
     add(
         "server",
@@ -167,7 +167,7 @@ public final class NodeMetrics {
 
   // --- the replicas here
 
-  private void replicas(Supplier<ReplicaCounts> counts) {
+  private void addReplicaMetrics(Supplier<ReplicaCounts> counts) {
     String type = "ReplicaManager";
     Replicas replicas = parts.replicas();
     add("server", type, "PartitionCount", "Replicas here.", () -> counts.get().replicas());
@@ -223,7 +223,7 @@ public final class NodeMetrics {
 
   // --- the cluster
 
-  private void cluster(Supplier<ClusterCounts> counts) {
+  private void addClusterMetrics(Supplier<ClusterCounts> counts) {
     String type = "KafkaController";
     add(
         "controller",
@@ -274,7 +274,7 @@ public final class NodeMetrics {
         "unclean-leader-elections");
   }
 
-  private void defects() {
+  private void addMetadataErrorMetric() {
     add(
         "controller",
         "KafkaController",

@@ -84,19 +84,19 @@ final class PartitionMetrics {
   }
 
   void write(MetricText text) throws IOException {
-    logs(text);
-    redundancy(text);
-    offsets(text);
+    writeLogMetrics(text);
+    writeReplicationMetrics(text);
+    writeKafkaExporterMetrics(text);
   }
 
-  private void logs(MetricText text) throws IOException {
+  private void writeLogMetrics(MetricText text) throws IOException {
     text.gauge("kafka_log_log_size", "Bytes of a replica.", replicas, BYTES);
     text.gauge("kafka_log_log_logstartoffset", "Log start offset of a replica.", replicas, START);
     text.gauge("kafka_log_log_logendoffset", "Log end offset of a replica.", replicas, END);
     text.gauge("kafka_log_log_numlogsegments", "Segments of a replica.", replicas, SEGMENTS);
   }
 
-  private void redundancy(MetricText text) throws IOException {
+  private void writeReplicationMetrics(MetricText text) throws IOException {
     text.gauge(CLUSTER + "replicascount", "Replicas of a partition.", led, REPLICAS);
     text.gauge(CLUSTER + "insyncreplicascount", "In-sync replicas of a partition.", led, IN_SYNC);
     text.gauge(
@@ -112,7 +112,7 @@ final class PartitionMetrics {
         AT_MINIMUM);
   }
 
-  private void offsets(MetricText text) throws IOException {
+  private void writeKafkaExporterMetrics(MetricText text) throws IOException {
     text.gauge(EXPORTER + "current_offset", "High watermark of a partition.", led, HIGH_WATERMARK);
     text.gauge(EXPORTER + "oldest_offset", "Log start offset of a partition.", led, START);
     text.gauge(EXPORTER + "leader", "Node that leads a partition.", led, LEADER);

@@ -45,7 +45,7 @@ public final class ProcessFiles {
    * Whether the process is in the process group of another, as a command of a script is. A shell
    * gives a command that is typed at its prompt a group of its own.
    */
-  public boolean isInGroupOfAnother() {
+  public boolean isInAnotherProcessGroup() {
     OptionalLong group = find(STATUS, "NSpgid:");
     return group.isPresent() && !group.equals(find(STATUS, "NSpid:"));
   }

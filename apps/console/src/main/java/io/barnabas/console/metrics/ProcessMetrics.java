@@ -42,61 +42,61 @@ final class ProcessMetrics {
   }
 
   void write(MetricText text) throws IOException {
-    text.single(
+    text.writeSingleSample(
         "process_cpu_seconds_total",
         MetricType.COUNTER,
         "The processor time that the process has used.",
         cpuNanos() / SECOND_NANOS);
-    text.single(
+    text.writeSingleSample(
         "process_start_time_seconds",
         MetricType.GAUGE,
         "The start of the process, in seconds since 1970.",
         ManagementFactory.getRuntimeMXBean().getStartTime() / SECOND_MS);
     OptionalLong residentBytes = files.residentBytes();
     if (residentBytes.isPresent()) {
-      text.single(
+      text.writeSingleSample(
           "process_resident_memory_bytes",
           MetricType.GAUGE,
           "The memory of the process.",
           (double) residentBytes.getAsLong());
     }
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      text.single(
+      text.writeSingleSample(
           "process_open_fds",
           MetricType.GAUGE,
           "The open files and connections.",
           (double) unix.getOpenFileDescriptorCount());
-      text.single(
+      text.writeSingleSample(
           "process_max_fds",
           MetricType.GAUGE,
           "The most open files and connections.",
           (double) unix.getMaxFileDescriptorCount());
     }
     if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-      text.single(
+      text.writeSingleSample(
           "java_lang_operatingsystem_cpuload",
           MetricType.GAUGE,
           "The share of the machine's processors that is in use.",
           Math.max(0, system.getCpuLoad()));
     }
-    text.single(
+    text.writeSingleSample(
         "java_lang_operatingsystem_systemloadaverage",
         MetricType.GAUGE,
         "The threads of the whole machine that could run, within the last minute.",
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
-    memory(text);
-    heapShares(text);
-    threads(text);
-    collections(text);
+    writeMemoryMetrics(text);
+    writeHeapShareMetrics(text);
+    writeThreadMetrics(text);
+    writeGcMetrics(text);
   }
 
-  private static void memory(MetricText text) throws IOException {
-    memory(text, "used", "The memory in use, by area.", MemoryUsage::getUsed);
-    memory(text, "committed", "The memory that the JVM has, by area.", MemoryUsage::getCommitted);
-    memory(text, "max", "The most memory that the JVM takes, by area.", MemoryUsage::getMax);
+  private static void writeMemoryMetrics(MetricText text) throws IOException {
+    writeMemoryMetrics(text, "used", "The memory in use, by area.", MemoryUsage::getUsed);
+    writeMemoryMetrics(text, "committed", "The memory that the JVM has, by area.", MemoryUsage::getCommitted);
+    writeMemoryMetrics(text, "max", "The most memory that the JVM takes, by area.", MemoryUsage::getMax);
   }
 
-  private static void memory(
+  private static void writeMemoryMetrics(
       MetricText text, String kind, String meaning, ToLongFunction<MemoryUsage> value)
       throws IOException {
     var memory = ManagementFactory.getMemoryMXBean();
@@ -111,52 +111,52 @@ final class ProcessMetrics {
   /**
    * Writes the usage, limit and refusal count of each heap share. Kafka has no equivalent metrics.
    */
-  private void heapShares(MetricText text) throws IOException {
+  private void writeHeapShareMetrics(MetricText text) throws IOException {
     text.begin("barnabas_heap_share_used_bytes", MetricType.GAUGE, "The estimated heap in use.");
-    heapShares(text, HeapAllowance::usedBytes);
+    writeHeapShareMetrics(text, HeapAllowance::usedBytes);
     text.begin(
         "barnabas_heap_share_limit_bytes", MetricType.GAUGE, "The heap that a share may use now.");
-    heapShares(text, HeapAllowance::limitBytes);
+    writeHeapShareMetrics(text, HeapAllowance::limitBytes);
     text.begin(
         "barnabas_heap_share_refusals_total",
         MetricType.COUNTER,
         "How often the limit of a share has refused or held up work.");
-    heapShares(text, HeapAllowance::refusals);
+    writeHeapShareMetrics(text, HeapAllowance::refusals);
   }
 
-  private void heapShares(MetricText text, ToLongFunction<HeapAllowance> value) throws IOException {
+  private void writeHeapShareMetrics(MetricText text, ToLongFunction<HeapAllowance> value) throws IOException {
     for (HeapAllowance each : heap.all()) {
       text.sample(Labels.of("share", each.share().label()), value.applyAsLong(each));
     }
   }
 
-  private static void threads(MetricText text) throws IOException {
+  private static void writeThreadMetrics(MetricText text) throws IOException {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    text.single(
+    text.writeSingleSample(
         "jvm_threads_current",
         MetricType.GAUGE,
         "The system threads. Each connection also has virtual ones.",
         threads.getThreadCount());
-    text.single(
+    text.writeSingleSample(
         "jvm_threads_daemon",
         MetricType.GAUGE,
         "The daemon threads.",
         threads.getDaemonThreadCount());
-    text.single(
+    text.writeSingleSample(
         "jvm_threads_peak",
         MetricType.GAUGE,
         "The most system threads at a time.",
         threads.getPeakThreadCount());
     long @Nullable [] deadlocked = threads.findDeadlockedThreads();
-    text.single(
+    text.writeSingleSample(
         "jvm_threads_deadlocked",
         MetricType.GAUGE,
         "The deadlocked platform threads.",
         deadlocked == null ? 0 : deadlocked.length);
-    states(threads, text);
+    writeThreadStates(threads, text);
     // The second is the older name.
     for (String name : List.of("jvm_classes_currently_loaded", "jvm_classes_loaded")) {
-      text.single(
+      text.writeSingleSample(
           name,
           MetricType.GAUGE,
           "The classes in memory.",
@@ -164,7 +164,7 @@ final class ProcessMetrics {
     }
   }
 
-  private static void states(ThreadMXBean threads, MetricText text) throws IOException {
+  private static void writeThreadStates(ThreadMXBean threads, MetricText text) throws IOException {
     Map<Thread.State, Integer> counts = new EnumMap<>(Thread.State.class);
     for (ThreadInfo each : threads.getThreadInfo(threads.getAllThreadIds())) {
       // A thread may have ended in between.
@@ -178,14 +178,14 @@ final class ProcessMetrics {
     }
   }
 
-  private static void collections(MetricText text) throws IOException {
+  private static void writeGcMetrics(MetricText text) throws IOException {
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
     text.begin(
         "jvm_gc_collection_seconds", MetricType.SUMMARY, "The pauses for garbage collection.");
     for (GarbageCollectorMXBean each : collectors) {
       Labels labels = Labels.of("gc", each.getName());
-      text.part("_count", labels, (double) each.getCollectionCount());
-      text.part("_sum", labels, each.getCollectionTime() / SECOND_MS);
+      text.writeSuffixedSample("_count", labels, (double) each.getCollectionCount());
+      text.writeSuffixedSample("_sum", labels, each.getCollectionTime() / SECOND_MS);
     }
   }
 }

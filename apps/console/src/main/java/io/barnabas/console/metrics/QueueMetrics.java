@@ -123,27 +123,27 @@ final class QueueMetrics {
 
   static void write(QueueStats stats, MetricText text) throws IOException {
     for (NodeMetric each : sessions(stats)) {
-      text.single(
-          each.name().inPrometheus(), MetricType.GAUGE, each.meaning(), each.value().getAsDouble());
+      text.writeSingleSample(
+          each.name().prometheusName(), MetricType.GAUGE, each.meaning(), each.value().getAsDouble());
     }
-    writeAcknowledgements(stats, ACKNOWLEDGEMENTS.inPrometheus(), "ackType", text);
-    writeAcknowledgements(stats, ACKNOWLEDGEMENTS.inMonitoringStacks(), "acktype", text);
+    writeAcknowledgements(stats, ACKNOWLEDGEMENTS.prometheusName(), "ackType", text);
+    writeAcknowledgements(stats, ACKNOWLEDGEMENTS.monitoringStacksName(), "acktype", text);
     var timeouts = new KafkaName("server", "SharePartitionMetrics", "AcquisitionLockTimeoutPerSec");
-    for (String name : List.of(timeouts.inPrometheus(), timeouts.inMonitoringStacks())) {
-      text.single(
+    for (String name : List.of(timeouts.prometheusName(), timeouts.monitoringStacksName())) {
+      text.writeSingleSample(
           name, MetricType.COUNTER, "Records whose lock expired.", (double) stats.lockTimeouts());
     }
-    text.single(
+    text.writeSingleSample(
         "kafka_server_sharegroupmetrics_partitionloadtimems_count",
         MetricType.COUNTER,
         "Loads of share partitions.",
         (double) stats.partitionLoads());
-    text.single(
+    text.writeSingleSample(
         OWN + "waiting_fetches",
         MetricType.GAUGE,
         "ShareFetch requests that wait for records.",
         stats.waitingFetches());
-    text.single(
+    text.writeSingleSample(
         OWN + "heap_bytes",
         MetricType.GAUGE,
         "Estimated heap of share partitions and share sessions.",
@@ -179,7 +179,7 @@ final class QueueMetrics {
         omitted++;
       }
     }
-    text.single(
+    text.writeSingleSample(
         OWN + "omitted_lags",
         MetricType.GAUGE,
         "Share partitions that this node coordinates, beyond those whose lag it reports.",
@@ -211,7 +211,7 @@ final class QueueMetrics {
   private static void writePartitions(List<QueuePartition> all, MetricText text)
       throws IOException {
     List<QueuePartition> shown = all.stream().sorted(FAILING_FIRST).limit(MAX_PARTITIONS).toList();
-    text.single(
+    text.writeSingleSample(
         OWN + "omitted_partitions",
         MetricType.GAUGE,
         "Loaded share partitions that have no samples.",

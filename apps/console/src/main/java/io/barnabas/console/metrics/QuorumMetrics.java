@@ -55,17 +55,17 @@ public final class QuorumMetrics {
     text.sample(Labels.of("current_state", state(status)), 1);
     for (Value each : gauges(status)) {
       for (String prefix : List.of(PREFIX, PREFIX_IN_STACKS)) {
-        text.single(prefix + each.inPrometheus(), MetricType.GAUGE, each.meaning(), each.value());
+        text.writeSingleSample(prefix + each.inPrometheus(), MetricType.GAUGE, each.meaning(), each.value());
       }
     }
-    text.single(
+    text.writeSingleSample(
         "kafka_controller_kafkacontroller_lastappliedrecordlagms",
         MetricType.GAUGE,
         "Milliseconds since this node last had all committed changes of the metadata.",
         (double) status.own().lagMs());
     for (Value each : traffic()) {
       String name = "kafka_server_raftchannelmetrics_" + each.inPrometheus();
-      text.single(name, MetricType.COUNTER, each.meaning(), each.value());
+      text.writeSingleSample(name, MetricType.COUNTER, each.meaning(), each.value());
     }
   }
 
@@ -168,14 +168,14 @@ public final class QuorumMetrics {
   }
 
   private double changesPerSecond(long index) {
-    WindowBaseline.Reading<Long> before = recentIndex.since(index);
+    WindowBaseline.Reading<Long> before = recentIndex.recordAndGetBaseline(index);
     double seconds = (clock.getAsLong() - before.atNanos()) / SECOND_NANOS;
     return seconds > 0 ? (index - before.value()) / seconds : 0;
   }
 
   private double commitLatencyMs() {
     Commits now = new Commits(commits.count(), commits.totalNanos());
-    Commits then = recentCommits.since(now).value();
+    Commits then = recentCommits.recordAndGetBaseline(now).value();
     long count = now.count() - then.count();
     return count > 0 ? (now.totalNanos() - then.totalNanos()) / MILLISECOND_NANOS / count : 0;
   }

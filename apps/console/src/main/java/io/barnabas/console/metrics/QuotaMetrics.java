@@ -31,13 +31,13 @@ final class QuotaMetrics {
 
   static void write(Clock clock, NodeParts parts, MetricText text) throws IOException {
     List<Usage> usages = parts.quotas().usages();
-    rate(QuotaKind.PRODUCE, "Bytes that clients write or read in a second.", usages, text);
-    rate(
+    writeQuotaRate(QuotaKind.PRODUCE, "Bytes that clients write or read in a second.", usages, text);
+    writeQuotaRate(
         QuotaKind.REQUEST,
         "Time that this node works for clients, in percent of a thread.",
         usages,
         text);
-    rate(
+    writeQuotaRate(
         QuotaKind.CONTROLLER_MUTATION,
         "Partitions that clients create and delete in a second.",
         usages,
@@ -47,16 +47,16 @@ final class QuotaMetrics {
       text.sample(labels(each), each.averagePauseMs());
     }
     for (QuotaKind kind : List.of(QuotaKind.PRODUCE, QuotaKind.FETCH, QuotaKind.REQUEST)) {
-      inMonitoringStacks(kind, usages.stream().filter(each -> each.kind() == kind).toList(), text);
+      writeForMonitoringStacks(kind, usages.stream().filter(each -> each.kind() == kind).toList(), text);
     }
-    connections(clock.nanoTime(), parts.clients(), text);
+    writeConnectionRates(clock.nanoTime(), parts.clients(), text);
   }
 
   /**
    * Writes the usage and throttle time of one kind of quota under the names of
    * jmx-monitoring-stacks, which include the quota's kind.
    */
-  private static void inMonitoringStacks(QuotaKind kind, List<Usage> usages, MetricText text)
+  private static void writeForMonitoringStacks(QuotaKind kind, List<Usage> usages, MetricText text)
       throws IOException {
     String prefix = "kafka_server_" + kind.resource().toLowerCase(Locale.ROOT) + "_";
     text.begin(prefix + kind.rateName(), MetricType.GAUGE, "Use of a quota, in its unit.");
@@ -70,7 +70,7 @@ final class QuotaMetrics {
     }
   }
 
-  private static void rate(QuotaKind kind, String meaning, List<Usage> usages, MetricText text)
+  private static void writeQuotaRate(QuotaKind kind, String meaning, List<Usage> usages, MetricText text)
       throws IOException {
     text.begin(QUOTA + kind.rateName(), MetricType.GAUGE, meaning);
     for (Usage each : usages) {
@@ -85,7 +85,7 @@ final class QuotaMetrics {
         "resource", usage.kind().resource(), "user", usage.user(), "clientId", usage.clientId());
   }
 
-  private static void connections(long nowNanos, ClientServer clients, MetricText text)
+  private static void writeConnectionRates(long nowNanos, ClientServer clients, MetricText text)
       throws IOException {
     Map<String, TokenBucket> ofListeners = new TreeMap<>(clients.connectionRateBucketsByListener());
     ofListeners.remove("");

@@ -72,12 +72,12 @@ final class RecentTimes {
   private Period of(Durations durations) {
     Period present = new Period(durations.buckets(), durations.totalNanos());
     Period before =
-        recent.computeIfAbsent(durations, _ -> new WindowBaseline<>(clock)).since(present).value();
+        recent.computeIfAbsent(durations, _ -> new WindowBaseline<>(clock)).recordAndGetBaseline(present).value();
     return before.equals(present) ? present : present.without(before);
   }
 
   /** Writes the samples of a summary: the recent quantiles, and the sum and count of all time. */
-  void summary(Durations durations, Map<String, String> labels, MetricText text)
+  void writeSummary(Durations durations, Map<String, String> labels, MetricText text)
       throws IOException {
     Period period = of(durations);
     Map<String, String> withShare = new LinkedHashMap<>(labels);
@@ -86,7 +86,7 @@ final class RecentTimes {
       text.sample(Labels.of(withShare), period.quantileMs(Double.parseDouble(share)));
     }
     Labels plain = labels.isEmpty() ? Labels.NONE : Labels.of(labels);
-    text.part("_sum", plain, durations.totalNanos() / MILLISECOND_NANOS);
-    text.part("_count", plain, (double) durations.count());
+    text.writeSuffixedSample("_sum", plain, durations.totalNanos() / MILLISECOND_NANOS);
+    text.writeSuffixedSample("_count", plain, (double) durations.count());
   }
 }

@@ -28,58 +28,58 @@ final class RequestMetrics {
   }
 
   void write(MetricText text) throws IOException {
-    counts(text, "requests_total");
+    writeRequestCounts(text, "requests_total");
     // jmx-monitoring-stacks reads this name, and counts fetches of consumers and followers apart.
-    counts(text, "requestspersec");
+    writeRequestCounts(text, "requestspersec");
     for (String kind : FETCHES) {
       text.sample(Labels.of("request", kind), counters.durations("request-time", kind).count());
     }
-    errors(text, "errors_total");
-    errors(text, "errorspersec");
-    times(
+    writeErrorCounts(text, "errors_total");
+    writeErrorCounts(text, "errorspersec");
+    writeRequestTimes(
         text,
         "totaltimems",
         "request-time",
         "Milliseconds from the last byte of a request to the first of its response, within the last"
             + " two minutes.");
-    times(
+    writeRequestTimes(
         text,
         "localtimems",
         "request-local-time",
         "Milliseconds of a request's total time until its thread could go on.");
-    times(
+    writeRequestTimes(
         text,
         "remotetimems",
         "request-remote-time",
         "Milliseconds that a request waited for disks, other nodes and records.");
-    times(
+    writeRequestTimes(
         text,
         "responsequeuetimems",
         "answer-queue-time",
         "Milliseconds that a response waited in the response queue.");
-    times(
+    writeRequestTimes(
         text,
         "requestqueuetimems",
         "request-queue-time",
         "Milliseconds that a request waited for heap memory, from samples.");
-    times(
+    writeRequestTimes(
         text,
         "responsesendtimems",
         "answer-send-time",
         "Milliseconds from the first byte of a response until its last was sent, from samples.");
   }
 
-  private void counts(MetricText text, String metric) throws IOException {
+  private void writeRequestCounts(MetricText text, String metric) throws IOException {
     text.begin(PREFIX + metric, MetricType.COUNTER, "Requests by API and version.");
-    byApi(text, "requests", "version");
+    writeCountsByApi(text, "requests", "version");
   }
 
-  private void errors(MetricText text, String metric) throws IOException {
+  private void writeErrorCounts(MetricText text, String metric) throws IOException {
     text.begin(PREFIX + metric, MetricType.COUNTER, "Error codes in responses, by API.");
-    byApi(text, "request-errors", "error");
+    writeCountsByApi(text, "request-errors", "error");
   }
 
-  private void byApi(MetricText text, String counter, String secondLabel) throws IOException {
+  private void writeCountsByApi(MetricText text, String counter, String secondLabel) throws IOException {
     for (Map.Entry<Counters.Name, Long> each : counters.countsOf(counter).entrySet()) {
       var labels = each.getKey().labels();
       text.sample(
@@ -88,13 +88,13 @@ final class RequestMetrics {
     }
   }
 
-  private void times(MetricText text, String metric, String counter, String meaning)
+  private void writeRequestTimes(MetricText text, String metric, String counter, String meaning)
       throws IOException {
     text.begin(PREFIX + metric, MetricType.SUMMARY, meaning);
     for (Map.Entry<Counters.Name, Durations> each : counters.durationsOf(counter).entrySet()) {
       String kind = each.getKey().labels().getFirst();
       if (each.getValue().count() > 0 || FETCHES.contains(kind)) {
-        recent.summary(each.getValue(), Map.of("request", kind), text);
+        recent.writeSummary(each.getValue(), Map.of("request", kind), text);
       }
     }
   }

@@ -11,27 +11,27 @@ final class SchemaMetrics {
   private SchemaMetrics() {}
 
   static void write(SchemaStats stats, Counters counters, MetricText text) throws IOException {
-    text.single(
+    text.writeSingleSample(
         "barnabas_schema_registry_schemas",
         MetricType.GAUGE,
         "Schema IDs that this node knows.",
         stats.schemas());
-    text.single(
+    text.writeSingleSample(
         "barnabas_schema_registry_versions",
         MetricType.GAUGE,
         "Versions of all subjects, with the soft-deleted ones.",
         stats.versions());
-    text.single(
+    text.writeSingleSample(
         "barnabas_schema_registry_writable",
         MetricType.GAUGE,
         "0 while _schemas is loading, mirrored, or another registry's.",
         stats.isWritable() ? 1 : 0);
-    text.single(
+    text.writeSingleSample(
         "barnabas_schema_registry_skipped_records",
         MetricType.GAUGE,
         "Records of _schemas that this node has skipped.",
         (double) stats.skippedRecords());
-    text.single(
+    text.writeSingleSample(
         "barnabas_schema_registry_unsupported_records",
         MetricType.GAUGE,
         "Records in _schemas that are not served in full, and need an operator.",

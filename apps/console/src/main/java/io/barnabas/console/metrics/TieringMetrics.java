@@ -74,14 +74,14 @@ final class TieringMetrics {
   static void write(TieringStats stats, MetricText text) throws IOException {
     for (NodeMetric each : counters(stats)) {
       for (String name : each.namesInPrometheus()) {
-        text.single(name, MetricType.COUNTER, each.meaning(), each.value().getAsDouble());
+        text.writeSingleSample(name, MetricType.COUNTER, each.meaning(), each.value().getAsDouble());
       }
     }
     List<TieredPartition> partitions = stats.partitions();
     for (Sum sum : SUMS) {
       NodeMetric total = sum.over(() -> partitions);
-      text.single(
-          total.name().inPrometheus(),
+      text.writeSingleSample(
+          total.name().prometheusName(),
           MetricType.GAUGE,
           total.meaning(),
           total.value().getAsDouble());
@@ -91,12 +91,12 @@ final class TieringMetrics {
         text.sample(Labels.NONE.andTopic(topic.getKey()), topic.getValue());
       }
     }
-    text.single(
+    text.writeSingleSample(
         "barnabas_tiering_failing_partitions",
         MetricType.GAUGE,
         "Partitions whose work in the object store fails.",
         (double) partitions.stream().filter(it -> it.failure().isPresent()).count());
-    text.single(
+    text.writeSingleSample(
         "barnabas_tiering_cache_bytes",
         MetricType.GAUGE,
         "Memory of the cached remote records.",

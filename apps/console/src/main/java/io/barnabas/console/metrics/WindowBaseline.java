@@ -31,7 +31,7 @@ final class WindowBaseline<V> {
    * Notes the present value, and returns an earlier reading to compare it with: one to two periods
    * old if the value is read often, otherwise older. The first call returns its own reading.
    */
-  Reading<V> since(V present) {
+  Reading<V> recordAndGetBaseline(V present) {
     Reading<V> now = new Reading<>(clock.getAsLong(), present);
     Reading<V> last = newer;
     if (last == null || now.atNanos() - last.atNanos() >= PERIOD_NANOS) {

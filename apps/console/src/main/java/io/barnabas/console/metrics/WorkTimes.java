@@ -23,39 +23,39 @@ final class WorkTimes {
         EVENTS + "timems",
         MetricType.SUMMARY,
         "Milliseconds that a command waited for the controller.");
-    recent.summary(counters.durations("controller-queue-time"), Map.of(), text);
+    recent.writeSummary(counters.durations("controller-queue-time"), Map.of(), text);
     text.begin(
         EVENTS + "processingtimems",
         MetricType.SUMMARY,
         "Milliseconds from the beginning of a decision to its response.");
-    recent.summary(counters.durations("controller-processing-time"), Map.of(), text);
+    recent.writeSummary(counters.durations("controller-processing-time"), Map.of(), text);
     RecentTimes.Period elections = recent.of("quorum-election");
     String leaderless = "Milliseconds in which this node knew no leader of the quorum.";
-    averageAndMax(QuorumMetrics.PREFIX + "election_latency", leaderless, elections, text);
-    averageAndMax(QuorumMetrics.PREFIX_IN_STACKS + "election_latency", leaderless, elections, text);
+    writeAverageAndMax(QuorumMetrics.PREFIX + "election_latency", leaderless, elections, text);
+    writeAverageAndMax(QuorumMetrics.PREFIX_IN_STACKS + "election_latency", leaderless, elections, text);
     double commitMs = recent.of("metadata-commit").maxMs();
     for (String prefix : List.of(QuorumMetrics.PREFIX, QuorumMetrics.PREFIX_IN_STACKS)) {
-      text.single(
+      text.writeSingleSample(
           prefix + "commit_latency_max",
           MetricType.GAUGE,
           "Most milliseconds from a decision of the active controller to its commit.",
           commitMs);
     }
-    loads("transaction", Topic.TRANSACTION_STATE_TOPIC_NAME, text);
-    loads("group", Topic.GROUP_METADATA_TOPIC_NAME, text);
+    writePartitionLoadTimes("transaction", Topic.TRANSACTION_STATE_TOPIC_NAME, text);
+    writePartitionLoadTimes("group", Topic.GROUP_METADATA_TOPIC_NAME, text);
   }
 
-  private void loads(String coordinator, String topic, MetricText text) throws IOException {
-    averageAndMax(
+  private void writePartitionLoadTimes(String coordinator, String topic, MetricText text) throws IOException {
+    writeAverageAndMax(
         "kafka_server_" + coordinator + "_coordinator_metrics_partition_load_time",
         "Milliseconds in which the coordinator loaded a partition.",
         recent.of("coordinator-load", topic),
         text);
   }
 
-  private static void averageAndMax(
+  private static void writeAverageAndMax(
       String stem, String meaning, RecentTimes.Period period, MetricText text) throws IOException {
-    text.single(stem + "_avg", MetricType.GAUGE, meaning, period.averageMs());
-    text.single(stem + "_max", MetricType.GAUGE, meaning, period.maxMs());
+    text.writeSingleSample(stem + "_avg", MetricType.GAUGE, meaning, period.averageMs());
+    text.writeSingleSample(stem + "_max", MetricType.GAUGE, meaning, period.maxMs());
   }
 }

@@ -43,43 +43,43 @@ public final class OtlpMetrics {
    * @throws org.apache.kafka.common.InvalidRecordException if the message is malformed
    */
   public static void read(ByteBuffer message, Target target) {
-    new OtlpMetrics(target).data(message);
+    new OtlpMetrics(target).readMetricsData(message);
   }
 
-  private void data(ByteBuffer message) {
+  private void readMetricsData(ByteBuffer message) {
     ProtobufFields data = new ProtobufFields(message);
     boolean takesMore = true;
     while (takesMore && data.next()) {
-      takesMore = data.number() != 1 || ofResource(data.content());
+      takesMore = data.number() != 1 || readResourceMetrics(data.content());
     }
   }
 
-  private boolean ofResource(ByteBuffer message) {
+  private boolean readResourceMetrics(ByteBuffer message) {
     Map<String, String> attributes = new LinkedHashMap<>();
     ProtobufFields first = new ProtobufFields(message);
     while (first.next()) {
       if (first.number() == 1) {
-        attributes(first.content(), 1, attributes);
+        readAttributes(first.content(), 1, attributes);
       }
     }
     ProtobufFields fields = new ProtobufFields(message);
     boolean takesMore = true;
     while (takesMore && fields.next()) {
-      takesMore = fields.number() != 2 || ofScope(fields.content(), attributes);
+      takesMore = fields.number() != 2 || readScopeMetrics(fields.content(), attributes);
     }
     return takesMore;
   }
 
-  private boolean ofScope(ByteBuffer message, Map<String, String> common) {
+  private boolean readScopeMetrics(ByteBuffer message, Map<String, String> common) {
     ProtobufFields fields = new ProtobufFields(message);
     boolean takesMore = true;
     while (takesMore && fields.next()) {
-      takesMore = fields.number() != 2 || metric(fields.content(), common);
+      takesMore = fields.number() != 2 || readMetric(fields.content(), common);
     }
     return takesMore;
   }
 
-  private boolean metric(ByteBuffer message, Map<String, String> common) {
+  private boolean readMetric(ByteBuffer message, Map<String, String> common) {
     String name = "";
     ByteBuffer points = message.slice(0, 0);
     boolean isSum = false;
@@ -108,17 +108,17 @@ public final class OtlpMetrics {
         }
       }
     }
-    return points(name, points, common, onlyGrows);
+    return readDataPoints(name, points, common, onlyGrows);
   }
 
-  private boolean points(
+  private boolean readDataPoints(
       String name, ByteBuffer message, Map<String, String> common, boolean onlyGrows) {
     ProtobufFields fields = new ProtobufFields(message);
     boolean takesMore = true;
     while (takesMore && fields.next()) {
       if (fields.number() == 1) {
         Map<String, String> attributes = new LinkedHashMap<>(common);
-        attributes(fields.content(), 7, attributes);
+        readAttributes(fields.content(), 7, attributes);
         takesMore = target.accept(name, attributes, value(fields.content()), onlyGrows);
       }
     }
@@ -139,16 +139,16 @@ public final class OtlpMetrics {
   }
 
   /** Adds the attributes that a message has in the fields of one number. */
-  private static void attributes(ByteBuffer message, int number, Map<String, String> all) {
+  private static void readAttributes(ByteBuffer message, int number, Map<String, String> all) {
     ProtobufFields fields = new ProtobufFields(message);
     while (fields.next()) {
       if (fields.number() == number && all.size() < MAX_ATTRIBUTES) {
-        attribute(fields.content(), all);
+        readAttribute(fields.content(), all);
       }
     }
   }
 
-  private static void attribute(ByteBuffer message, Map<String, String> all) {
+  private static void readAttribute(ByteBuffer message, Map<String, String> all) {
     String name = "";
     String value = "";
     ProtobufFields fields = new ProtobufFields(message);

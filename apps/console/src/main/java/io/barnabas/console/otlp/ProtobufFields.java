@@ -40,9 +40,9 @@ final class ProtobufFields {
     contentBytes = 0;
     switch ((int) tag & ((1 << WIRE_TYPE_BITS) - 1)) {
       case 0 -> value = varint();
-      case 1 -> value = need(Long.BYTES).getLong();
+      case 1 -> value = requireRemaining(Long.BYTES).getLong();
       case 2 -> takeContent();
-      case 5 -> value = need(Integer.BYTES).getInt();
+      case 5 -> value = requireRemaining(Integer.BYTES).getInt();
       default -> throw new InvalidRecordException("a field has no known type");
     }
     return true;
@@ -50,13 +50,13 @@ final class ProtobufFields {
 
   private void takeContent() {
     long length = varint();
-    need(length);
+    requireRemaining(length);
     contentAt = message.position();
     contentBytes = (int) length;
     message.position(contentAt + contentBytes);
   }
 
-  private ByteBuffer need(long bytes) {
+  private ByteBuffer requireRemaining(long bytes) {
     if (bytes < 0 || bytes > message.remaining()) {
       throw new InvalidRecordException("a field is truncated");
     }
@@ -66,7 +66,7 @@ final class ProtobufFields {
   private long varint() {
     long result = 0;
     for (int shift = 0; shift <= MAX_SHIFT; shift += 7) {
-      byte next = need(1).get();
+      byte next = requireRemaining(1).get();
       result |= (next & 0x7fL) << shift;
       if (next >= 0) {
         return result;

@@ -34,7 +34,7 @@ final class ConsoleMemory {
    * @throws ApiException if they do not become free in time
    */
   void run(long bytes, Workers.Task task) throws IOException {
-    monitor.runLocked(() -> take(bytes));
+    monitor.runLocked(() -> awaitAndReserve(bytes));
     try {
       task.run();
     } finally {
@@ -42,7 +42,7 @@ final class ConsoleMemory {
     }
   }
 
-  private void take(long bytes) {
+  private void awaitAndReserve(long bytes) {
     long deadlineNanos = clock.nanoTime() + WAIT_NANOS;
     while (heap.usedBytes() > 0 && bytes > heap.freeBytes()) {
       if (!monitor.awaitUntil(deadlineNanos)) {

@@ -133,7 +133,7 @@ final class Inputs {
         if (isBoolean(component.getGenericType()) && value.matches("true|false")) {
           out.writeBoolean(value.equals("true"));
         } else {
-          out.writeString(canonical(component.getGenericType(), value));
+          out.writeString(canonicalEnumName(component.getGenericType(), value));
         }
       }
       if (isList) {
@@ -154,7 +154,7 @@ final class Inputs {
   }
 
   /** The constant of an enum that a text names in any case; otherwise the text itself. */
-  private static String canonical(Type type, String text) {
+  private static String canonicalEnumName(Type type, String text) {
     return Stream.ofNullable(innermost(type).getEnumConstants())
         .flatMap(Arrays::stream)
         .map(Object::toString)
@@ -210,7 +210,7 @@ final class Inputs {
       }
       out.writeEndObject();
     } else if (token == JsonToken.VALUE_STRING && innermost(type).isEnum()) {
-      out.writeString(canonical(type, in.getText()));
+      out.writeString(canonicalEnumName(type, in.getText()));
     } else {
       copyToken(top, in);
     }

@@ -36,17 +36,17 @@ final class MissingAcls {
           + " source topics";
     }
     return switch (denial) {
-      case TopicAuthorizationException _ -> onTopic(request) + " on the topic";
-      case GroupAuthorizationException _ -> onGroup(request) + " on the group";
+      case TopicAuthorizationException _ -> requiredTopicOperation(request) + " on the topic";
+      case GroupAuthorizationException _ -> requiredGroupOperation(request) + " on the group";
       // A producer that may write to no topic is refused for the cluster.
       default ->
           request.equals("POST /topics/records")
               ? "Write on the topic"
-              : onCluster(request) + " on the cluster";
+              : requiredClusterOperation(request) + " on the cluster";
     };
   }
 
-  private static String onTopic(String request) {
+  private static String requiredTopicOperation(String request) {
     return switch (request) {
       case "POST /topics" -> "Create";
       case "DELETE /topics", "POST /topics/trim" -> "Delete";
@@ -61,7 +61,7 @@ final class MissingAcls {
     };
   }
 
-  private static String onGroup(String request) {
+  private static String requiredGroupOperation(String request) {
     return switch (request) {
       case "DELETE /group" -> "Delete";
       case "POST /offset-resets" -> "Read";
@@ -69,7 +69,7 @@ final class MissingAcls {
     };
   }
 
-  private static String onCluster(String request) {
+  private static String requiredClusterOperation(String request) {
     return switch (request) {
       case "POST /acls", "PUT /users", "DELETE /users" -> "Alter";
       case "PUT /quotas" -> "AlterConfigs";

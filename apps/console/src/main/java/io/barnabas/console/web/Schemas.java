@@ -86,7 +86,7 @@ final class Schemas {
   Object of(Type type) {
     Class<?> raw = raw(type);
     if (isOptional(raw)) {
-      return orNull(of(present(type)));
+      return orNull(of(unwrapOptional(type)));
     } else if (Iterable.class.isAssignableFrom(raw) && raw != Path.class) {
       return object("type", "array", "items", of(argument(type, 0)));
     } else if (Map.class.isAssignableFrom(raw)) {
@@ -160,7 +160,7 @@ final class Schemas {
     for (RecordComponent each : all) {
       Type type = each.getGenericType();
       if (each.isAnnotationPresent(Json.Inline.class)) {
-        addInline(present(type), isPresent && !isOptional(each.getType()), keys);
+        addInline(unwrapOptional(type), isPresent && !isOptional(each.getType()), keys);
       } else if (!each.isAnnotationPresent(Json.Ignore.class)) {
         boolean isNullable = each.getAnnotatedType().isAnnotationPresent(Nullable.class);
         Object schema = isNullable ? orNull(of(type)) : of(type);
@@ -210,7 +210,7 @@ final class Schemas {
   }
 
   /** The type inside an optional; any other type itself. */
-  private static Type present(Type type) {
+  private static Type unwrapOptional(Type type) {
     Class<?> number = OPTIONAL_NUMBERS.get(raw(type));
     return number != null ? number : raw(type) == Optional.class ? argument(type, 0) : type;
   }

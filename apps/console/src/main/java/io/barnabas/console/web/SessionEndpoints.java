@@ -91,11 +91,11 @@ record SessionEndpoints(Cluster cluster, Visit visit) {
     Set<Kind> allowed = EnumSet.noneOf(Kind.class);
     Optional<String> refusal = Optional.empty();
     try (RequestCaller caller = visit.caller()) {
-      isSignInRequired = visit.methods().isPresent();
+      isSignInRequired = visit.signInMethods().isPresent();
       if (identifies) {
         visit.identify();
       }
-      methods = visit.methods().orElse(List.of());
+      methods = visit.signInMethods().orElse(List.of());
       for (Kind kind : Kind.values()) {
         visit.require(kind);
         if (cluster.nodeId().isPresent()) {

@@ -106,7 +106,7 @@ public final class WebConsole implements AutoCloseable {
       } catch (IOException | RuntimeException e) {
         fail(head, reply, e);
       }
-    } else if (access.knowsHost(head.hostName())) {
+    } else if (access.acceptsHostName(head.hostName())) {
       files.respond(head, reply);
     } else {
       reply.sendText(Reply.MISDIRECTED, unknownHost().getMessage() + "\n");
@@ -130,7 +130,7 @@ public final class WebConsole implements AutoCloseable {
       call.readShortBody();
       Workers.Task task = () -> call(call, visit, MAX_BODY_BYTES);
       long bytes = heapBytes(match.endpoint());
-      if (!workers(match.endpoint()).run(visit.owner(), reply, () -> memory.run(bytes, task))) {
+      if (!workers(match.endpoint()).run(visit.fairShareKey(), reply, () -> memory.run(bytes, task))) {
         throw new ApiException(Code.UNAVAILABLE, "The console is busy. Try again.");
       }
     }
@@ -165,7 +165,7 @@ public final class WebConsole implements AutoCloseable {
    * otherwise compares Origin with Host, which a proxy may have replaced.
    */
   private void requireSameSite(RequestHead head) {
-    if (!access.knowsHost(head.hostName())) {
+    if (!access.acceptsHostName(head.hostName())) {
       throw unknownHost();
     }
     Optional<String> site = head.header("sec-fetch-site");

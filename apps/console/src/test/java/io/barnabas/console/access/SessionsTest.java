@@ -28,15 +28,15 @@ class SessionsTest {
           String used = sessions.begin(login("alice"));
           String unused = sessions.begin(login("bob"));
           for (int i = 0; i < Sessions.MAX_SESSIONS; i++) {
-            assertThat(sessions.use(used)).isPresent();
+            assertThat(sessions.findAndTouch(used)).isPresent();
             sessions.begin(login("user-" + i));
           }
-          assertThat(sessions.use(unused)).isEmpty();
+          assertThat(sessions.findAndTouch(unused)).isEmpty();
           while (world.clock().nanoTime() - endNanos < 0) {
-            assertThat(sessions.use(used)).isPresent();
+            assertThat(sessions.findAndTouch(used)).isPresent();
             world.threads().sleep(Sessions.IDLE_NANOS * 7 / 10);
           }
-          assertThat(sessions.use(used)).isEmpty();
+          assertThat(sessions.findAndTouch(used)).isEmpty();
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }

@@ -26,7 +26,7 @@ class MetricTextTest {
     text.sample(Labels.of("a", "b").andTopic("t").andPartition(120), 3L);
     text.sample(Labels.NONE.andTopic("t").andPartition(0), -10L);
     text.sample(Labels.NONE, Double.POSITIVE_INFINITY);
-    text.part("_count", Labels.NONE, 7);
+    text.writeSuffixedSample("_count", Labels.NONE, 7);
     text.flush();
     assertThat(written.toString(UTF_8))
         .isEqualTo(
@@ -76,6 +76,6 @@ class MetricTextTest {
     "server,KafkaServer,linux-disk-read-bytes,kafka_server_kafkaserver_linux_disk_read_bytes",
   })
   void namesFollowTheCustomaryRules(String domain, String type, String name, String expected) {
-    assertThat(new KafkaName(domain, type, name).inPrometheus()).isEqualTo(expected);
+    assertThat(new KafkaName(domain, type, name).prometheusName()).isEqualTo(expected);
   }
 }

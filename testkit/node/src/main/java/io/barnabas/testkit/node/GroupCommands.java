@@ -65,11 +65,11 @@ final class GroupCommands {
     long lag = view.lag() + view.recordsWithoutCommit();
     if (lag > 0) {
       throw new NotYetException(
-          "The lag of the group %s is %s: %s.".formatted(group, lag, behind(view)));
+          "The lag of the group %s is %s: %s.".formatted(group, lag, describeLaggingPartitions(view)));
     }
   }
 
-  private static String behind(GroupView view) {
+  private static String describeLaggingPartitions(GroupView view) {
     return view.partitions().stream()
         .filter(
             it -> it.lag().isPresent() ? it.lag().getAsLong() > 0 : !it.start().equals(it.end()))

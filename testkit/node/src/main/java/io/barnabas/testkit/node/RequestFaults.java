@@ -99,8 +99,8 @@ final class RequestFaults {
     return new Handler<>(next) {
       @Override
       public void handle(ApiMessage request, Call call) {
-        Optional<Errors> earlier = overtaking(request);
-        Optional<Fault> fault = earlier.isPresent() ? Optional.empty() : take(api());
+        Optional<Errors> earlier = outOfOrderError(request);
+        Optional<Fault> fault = earlier.isPresent() ? Optional.empty() : consumeFault(api());
         Optional<Errors> error = fault.flatMap(Fault::error).or(() -> earlier);
         if (error.isPresent()) {
           forEachBatch(
@@ -121,7 +121,7 @@ final class RequestFaults {
    * Returns the error for a produce request whose batch would overtake an earlier batch that an
    * injected fault rejected. A real node enforces this order for idempotent producers too.
    */
-  private Optional<Errors> overtaking(ApiMessage request) {
+  private Optional<Errors> outOfOrderError(ApiMessage request) {
     try {
       forEachBatch(request, (topic, batch) -> refused.check(topic, batch, _ -> false));
       return Optional.empty();
@@ -139,7 +139,7 @@ final class RequestFaults {
     }
   }
 
-  private Optional<Fault> take(ApiKeys api) {
+  private Optional<Fault> consumeFault(ApiKeys api) {
     for (Fault fault : faults) {
       if (fault.api() == api && fault.left().getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
         return Optional.of(fault);
