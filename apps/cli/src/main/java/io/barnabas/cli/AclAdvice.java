@@ -60,7 +60,8 @@ final class AclAdvice {
     return all.stream()
         .filter(need -> need.kind() == deniedResourceKind(refusal.get()))
         .findFirst()
-        .or(() -> all.stream().filter(_ -> deniedResourceKind(refusal.get()) == Kind.CLUSTER).findFirst())
+        .or(() ->
+            all.stream().filter(_ -> deniedResourceKind(refusal.get()) == Kind.CLUSTER).findFirst())
         .map(need -> formatAdvice(need, resourceName(need.kind(), command, refusal.get())))
         .orElse("");
   }

@@ -39,6 +39,7 @@ final class ForegroundNode {
 
   /**
    * Starts a node, prints the "ready" line once it serves clients, and blocks until the node stops.
+   *
    * @return the exit code; the process may also end before this method returns
    * @throws AdminException if the node cannot start
    */

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 /**
  * Runs client commands against the nodes of an AOT training run. Each method returns whether all
  * its commands succeeded.
+ *
  * @param directory where the input file for {@code produce} is written
  */
 record RehearsedClients(String bootstrap, Path directory) {
@@ -30,8 +31,8 @@ record RehearsedClients(String bootstrap, Path directory) {
   private static final int MANY_PARTITIONS = 300;
 
   /**
-   * Runs the client commands in the child process that {@link #runCommandsInChildProcess} starts. The
-   * arguments are the bootstrap address and the working directory.
+   * Runs the client commands in the child process that {@link #runCommandsInChildProcess} starts.
+   * The arguments are the bootstrap address and the working directory.
    */
   static void main(String[] arguments) throws IOException {
     Locale.setDefault(Locale.ROOT);

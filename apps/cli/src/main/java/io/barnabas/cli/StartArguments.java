@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /**
  * The arguments of {@code barnabas start}.
+ *
  * @param settings the settings on the command line, by name; they override those of the file
  * @param takesOver whether to take over data directories that belong to a stopped Kafka broker
  * @param zooKeeperData ZooKeeper's data directory, if that Kafka broker did not use KRaft

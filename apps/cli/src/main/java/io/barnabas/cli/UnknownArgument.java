@@ -72,7 +72,8 @@ final class UnknownArgument {
    * Adds a suggestion if the unknown option has the name of a positional parameter. Kafka's tools
    * take options, such as --topic, where these commands take positional arguments.
    */
-  private static void suggestPositionalParameter(CommandLine command, String name, List<String> meant) {
+  private static void suggestPositionalParameter(
+      CommandLine command, String name, List<String> meant) {
     String label = name.toUpperCase(Locale.ROOT);
     if (command.getCommandSpec().positionalParameters().stream()
         .anyMatch(parameter -> parameter.paramLabel().equals(label))) {

@@ -13,10 +13,11 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /**
  * Decides for the {@code /in-sync} probe whether a node has caught up since it last stopped
- * serving, so that a rolling restart may continue. Never blocks. Thread-safe. <p>A replica that was
- * seen in the ISR counts as caught up until the node stops serving again. A failing leader can drop
- * all its followers from the ISR, and a readiness probe must not turn that into an outage of all
- * those nodes.
+ * serving, so that a rolling restart may continue. Never blocks. Thread-safe.
+ *
+ * <p>A replica that was seen in the ISR counts as caught up until the node stops serving again. A
+ * failing leader can drop all its followers from the ISR, and a readiness probe must not turn that
+ * into an outage of all those nodes.
  */
 final class CatchUp {
   private final NodeSettings settings;

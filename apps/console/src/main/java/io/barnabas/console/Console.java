@@ -68,6 +68,7 @@ public final class Console implements AutoCloseable {
 
   /**
    * Binds the HTTP listeners and starts serving requests.
+   *
    * @param watch gives access to the node, which need not have started yet
    * @throws StartupException if an explicitly configured address cannot be bound
    */

@@ -22,6 +22,7 @@ public final class ConsolePages implements HttpServer.Pages, AutoCloseable {
 
   /**
    * Creates the dispatcher without creating the web console yet.
+   *
    * @param others handles all requests that are not for the console
    */
   public ConsolePages(Supplier<WebConsole> factory, HttpServer.Pages others) {

@@ -43,6 +43,7 @@ final class MonitoringPages implements HttpServer.Pages {
 
   /**
    * Creates the handler of the health and metrics pages.
+   *
    * @param hostNames the public names that the Host header may have
    */
   MonitoringPages(World world, Health health, Reply.Body metrics, Predicate<String> hostNames) {
@@ -73,7 +74,8 @@ final class MonitoringPages implements HttpServer.Pages {
       case "/live" -> reply.sendText(Reply.OK, "The process works.\n");
       case "/ready" -> sendProbeResult(health.reasonNotReady(), health.readyMessage(), reply);
       case "/in-sync" ->
-          sendProbeResult(health.reasonNotInSync(), "The node serves clients, and has caught up.", reply);
+          sendProbeResult(
+              health.reasonNotInSync(), "The node serves clients, and has caught up.", reply);
       case "/status" ->
           reply.sendWhole(Reply.OK, Reply.JSON, (Json.of(health.status()) + "\n").getBytes(UTF_8));
       case "/metrics" -> {

@@ -309,7 +309,8 @@ public final class TestCluster implements AutoCloseable {
 
   private void awaitJoined(List<TestNode> members) {
     try {
-      members.forEach(node -> node.nodeProcess().call(startTimeout(), "check-brokers", ids(members)));
+      members.forEach(
+          node -> node.nodeProcess().call(startTimeout(), "check-brokers", ids(members)));
     } catch (TestClusterException e) {
       throw withDiagnosticsOnTimeout(e, this::logs);
     }

@@ -203,7 +203,8 @@ public final class TestNode {
     if (!isRunning()) {
       throw new TestClusterException(this + " has no process: restart it first.");
     }
-    List<String> kill = List.of("/bin/sh", "-c", "kill -s " + name + " " + nodeProcess.process().pid());
+    List<String> kill =
+        List.of("/bin/sh", "-c", "kill -s " + name + " " + nodeProcess.process().pid());
     workspace.run(kill, cluster.startTimeout()).check("signal node " + id());
   }
 

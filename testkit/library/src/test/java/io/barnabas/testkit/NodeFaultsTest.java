@@ -53,7 +53,8 @@ class NodeFaultsTest {
   void exactlyTheNextRequestsFailAndAreNotCarriedOut() throws Exception {
     node.failNextRequests("Produce", 2, "NOT_ENOUGH_REPLICAS");
     for (int left = 2; left > 0; left--) {
-      assertThat(node.nodeProcess().send("check-faults").get().text()).contains(left + " Produce request");
+      assertThat(node.nodeProcess().send("check-faults").get().text())
+          .contains(left + " Produce request");
       assertThatThrownBy(() -> Clients.write(withoutRetries(), "errors", "refused"))
           .hasCauseInstanceOf(NotEnoughReplicasException.class);
     }
@@ -136,8 +137,10 @@ class NodeFaultsTest {
       cluster.awaitStableGroup("a group", 1);
       assertThat(node.nodeProcess().send("check-lag", "a group").get().text())
           .endsWith(" is 1: no commit for lag-0.");
-      assertThat(node.nodeProcess().send("check-stable", "a group", 2).get().text()).endsWith("1 member.");
-      assertThat(node.nodeProcess().send("check-isr", 2).get().text()).startsWith("Node 1 is not in sync");
+      assertThat(node.nodeProcess().send("check-stable", "a group", 2).get().text())
+          .endsWith("1 member.");
+      assertThat(node.nodeProcess().send("check-isr", 2).get().text())
+          .startsWith("Node 1 is not in sync");
       assertThat(cluster.explain("group", "a group")).contains("a group", "problem");
       consumer.commitSync();
       cluster.awaitNoLag("a group");

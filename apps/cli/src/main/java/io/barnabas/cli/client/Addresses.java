@@ -28,6 +28,7 @@ record Addresses(List<String> all) {
 
   /**
    * The result of probing one bootstrap address.
+   *
    * @param index the position of the address in the user's list
    * @param port the protocol detected on the port; empty if the connection failed
    * @param problem why no client can use the address; an empty string if it is usable
@@ -37,9 +38,10 @@ record Addresses(List<String> all) {
   /**
    * Parses comma-separated bootstrap addresses. Each may begin with a listener name, as in
    * PLAINTEXT://host:9092.
+   *
    * @param protocol the clients' {@code security.protocol}
    * @throws InvalidArgumentException if an address's prefix requires TLS or SASL and the protocol
-   * lacks it
+   *     lacks it
    */
   static Addresses parse(String text, String protocol) {
     return new Addresses(
@@ -66,10 +68,11 @@ record Addresses(List<String> all) {
 
   /**
    * Probes all bootstrap addresses in parallel, and returns the first that a Kafka client can use.
+   *
    * @param speaksTls whether the clients use TLS, in which case the probe cannot verify that a
-   * broker is behind the port
+   *     broker is behind the port
    * @throws AdminException if no address has a broker; the message gives the reason for each
-   * address
+   *     address
    * @throws InvalidArgumentException if an address is malformed
    */
   Found awaitBroker(boolean speaksTls) {
@@ -77,7 +80,8 @@ record Addresses(List<String> all) {
     BlockingQueue<Found> results = new LinkedBlockingQueue<>();
     for (int i = 0; i < targets.size(); i++) {
       int index = i;
-      Thread.ofVirtual().start(() -> results.add(probeAddress(index, targets.get(index), speaksTls)));
+      Thread.ofVirtual()
+          .start(() -> results.add(probeAddress(index, targets.get(index), speaksTls)));
     }
     Map<Integer, String> problems = new TreeMap<>();
     boolean isSomethingThere = false;

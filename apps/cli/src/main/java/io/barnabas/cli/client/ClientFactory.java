@@ -67,7 +67,7 @@ public final class ClientFactory {
       description = {
         "The bootstrap servers, separated by commas.",
         "Default: $BARNABAS_BOOTSTRAP, else bootstrap.servers in the"
- + " --client-config file, else 127.0.0.1:9092."
+            + " --client-config file, else 127.0.0.1:9092."
       })
   private @Nullable String bootstrap;
 
@@ -198,7 +198,8 @@ public final class ClientFactory {
     while (true) {
       Addresses.Found found = new Addresses(left).awaitBroker(file().protocol().endsWith("SSL"));
       NodeProbe probe =
-          new NodeProbe(found.address(), found.port().orElseThrow(), configWithoutBrokerCheck(), deadline);
+          new NodeProbe(
+              found.address(), found.port().orElseThrow(), configWithoutBrokerCheck(), deadline);
       // With TLS or SASL, only a handshake shows whether a node is usable.
       if (left.size() == 1
           || file().protocol().equals("PLAINTEXT")
@@ -267,7 +268,8 @@ public final class ClientFactory {
   private Properties adminConfig() {
     Properties config = config();
     // The admin client rejects a request.timeout.ms that is greater than default.api.timeout.ms.
-    int callMs = millisSetting(CALL_LIMIT, Math.max(CALL_LIMIT_MS, millisSetting(REQUEST_LIMIT, 0)));
+    int callMs =
+        millisSetting(CALL_LIMIT, Math.max(CALL_LIMIT_MS, millisSetting(REQUEST_LIMIT, 0)));
     config.putIfAbsent(CALL_LIMIT, Integer.toString(callMs));
     config.putIfAbsent(REQUEST_LIMIT, Integer.toString(Math.min(REQUEST_LIMIT_MS, callMs)));
     return config;

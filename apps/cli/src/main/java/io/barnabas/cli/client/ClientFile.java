@@ -25,6 +25,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 
 /**
  * The parsed {@code --client-config} file. It may also contain settings of other programs.
+ *
  * @param settings the values, under the names of Kafka's Java clients
  * @param warnings messages about settings that probably do not do what their author meant
  */

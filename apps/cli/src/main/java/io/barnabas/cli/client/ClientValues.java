@@ -18,6 +18,7 @@ import org.apache.kafka.common.security.JaasContext;
  * Validates the security settings of a {@code --client-config} file, because Kafka's clients would
  * report an invalid value as a wrong port or a timeout. Checks only the settings that the security
  * protocol uses.
+ *
  * @param entries the file's settings, by name
  */
 record ClientValues(Path file, Map<String, Entry> entries) {
@@ -28,6 +29,7 @@ record ClientValues(Path file, Map<String, Entry> entries) {
 
   /**
    * Validates the security protocol, the SASL settings and the paths of the TLS stores.
+   *
    * @throws AdminException if a value is invalid; the message names the file and the line
    */
   void check() {

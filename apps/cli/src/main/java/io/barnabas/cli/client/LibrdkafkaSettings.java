@@ -101,7 +101,8 @@ final class LibrdkafkaSettings {
     settings.put(
         "sasl.jaas.config",
         "%s required username=%s password=%s;"
-            .formatted(module.getName(), quotedValueOf("sasl.username"), quotedValueOf("sasl.password")));
+            .formatted(
+                module.getName(), quotedValueOf("sasl.username"), quotedValueOf("sasl.password")));
   }
 
   private String quotedValueOf(String name) {

@@ -56,7 +56,8 @@ public record RetentionPreview(Admin admin, Reports reports) {
    * Returns sentences that describe the records that this change of a topic's settings would
    * delete. Throws if the change is invalid.
    */
-  public List<String> previewTopicChange(String topic, Map<String, String> set, List<String> unset) {
+  public List<String> previewTopicChange(
+      String topic, Map<String, String> set, List<String> unset) {
     ResourceSettings.ofTopic(topic).validate(admin, set, unset);
     return withWarnings(describeDeletedRecords(topic, set, unset), set);
   }
@@ -65,10 +66,12 @@ public record RetentionPreview(Admin admin, Reports reports) {
    * Returns sentences that describe the records that this change of broker settings would delete in
    * the topics that inherit them. Throws if the change is invalid.
    */
-  public List<String> previewBrokerChange(ResourceSettings nodes, Map<String, String> set, List<String> unset) {
+  public List<String> previewBrokerChange(
+      ResourceSettings nodes, Map<String, String> set, List<String> unset) {
     nodes.validate(admin, set, unset);
     List<String> losses = new ArrayList<>();
-    topicsByRetentionOverrides().forEach((kind, topics) -> losses.addAll(inheritedLosses(kind, topics, set, unset)));
+    topicsByRetentionOverrides()
+        .forEach((kind, topics) -> losses.addAll(inheritedLosses(kind, topics, set, unset)));
     return withWarnings(losses, set);
   }
 
@@ -118,7 +121,9 @@ public record RetentionPreview(Admin admin, Reports reports) {
     losses.addAll(ofFirst);
     if (!ofFirst.isEmpty()) {
       int counted = Math.min(topics.size(), MAX_COUNTED);
-      topics.subList(1, counted).forEach(it -> losses.addAll(describeDeletedRecords(it, after, List.of())));
+      topics
+          .subList(1, counted)
+          .forEach(it -> losses.addAll(describeDeletedRecords(it, after, List.of())));
       if (counted < topics.size()) {
         losses.add(
             "The same rule deletes records that are not counted here, of %s."
@@ -133,7 +138,8 @@ public record RetentionPreview(Admin admin, Reports reports) {
    * it returns a warning instead of throwing, because an operator must still be able to shorten
    * retention, such as when a disk is full.
    */
-  private List<String> describeDeletedRecords(String topic, Map<String, String> set, List<String> unset) {
+  private List<String> describeDeletedRecords(
+      String topic, Map<String, String> set, List<String> unset) {
     try {
       return SettingsChange.plan(admin, reports, topic, set, unset).losses().stream()
           .map(loss -> topic + ": " + loss)

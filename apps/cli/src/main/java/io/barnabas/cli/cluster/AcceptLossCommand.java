@@ -20,10 +20,9 @@ import picocli.CommandLine.Parameters;
     name = "accept-loss",
     description = {
       "Accept that partitions have lost acknowledged records, so that the cluster"
- + " stops reporting the loss.",
+          + " stops reporting the loss.",
       "Consumers that have stopped at a corrupt batch then skip it.",
-      "Files that were set aside are kept, and 'barnabas log export' can still"
- + " read them.",
+      "Files that were set aside are kept, and 'barnabas log export' can still" + " read them.",
       "The exit code is 3 if some nodes did not confirm: repeat the command when they are back."
     })
 final class AcceptLossCommand extends ClientCommand.WithReports {
@@ -32,8 +31,8 @@ final class AcceptLossCommand extends ClientCommand.WithReports {
   @Parameters(
       arity = "1..*",
       paramLabel = "TOPIC[:PARTITIONS]",
-      description = "The partitions, such as words:0,3. Partitions without a loss are not"
- + " changed.")
+      description =
+          "The partitions, such as words:0,3. Partitions without a loss are not" + " changed.")
   private List<String> choices = new ArrayList<>();
 
   @Mixin private Confirmation confirmation = new Confirmation();

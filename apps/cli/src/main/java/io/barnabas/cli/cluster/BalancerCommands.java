@@ -47,7 +47,9 @@ final class BalancerCommands {
     }
   }
 
-  @Command(name = "pause", description = "Pause the balancer: no new moves start, and running moves continue.")
+  @Command(
+      name = "pause",
+      description = "Pause the balancer: no new moves start, and running moves continue.")
   static final class Pause extends Request {
     @Override
     BalancerView send(BalancerControl balancer) {
@@ -77,7 +79,7 @@ final class BalancerCommands {
       name = "cancel",
       description =
           "Drop the queued moves, revert the running ones, and pause the balancer."
- + " New replicas that are already in sync are kept.")
+              + " New replicas that are already in sync are kept.")
   static final class Cancel extends Request {
     @Override
     BalancerView send(BalancerControl balancer) {
@@ -95,8 +97,8 @@ final class BalancerCommands {
       name = "maintenance",
       description = {
         "Turn maintenance mode on or off for a node. The node hands over its"
- + " leaderships, and the balancer gives it no new replicas. It keeps its"
- + " replicas and remains a voter, however long it is down."
+            + " leaderships, and the balancer gives it no new replicas. It keeps its"
+            + " replicas and remains a voter, however long it is down."
       })
   static final class Maintenance extends Request {
     @Parameters(
@@ -105,7 +107,10 @@ final class BalancerCommands {
         description = "The node.id of the broker or controller.")
     private int node;
 
-    @Parameters(index = "1", paramLabel = "on|off", description = "Whether maintenance mode is turned on or off.")
+    @Parameters(
+        index = "1",
+        paramLabel = "on|off",
+        description = "Whether maintenance mode is turned on or off.")
     private String state = "";
 
     @Override

@@ -20,8 +20,9 @@ final class ChosenBrokers {
   @Option(
       names = "--from-node",
       paramLabel = "NODE",
-      description = "Select all brokers with this node.id or a higher one. It is not an error"
- + " if there are none.")
+      description =
+          "Select all brokers with this node.id or a higher one. It is not an error"
+              + " if there are none.")
   private @Nullable Integer lowest;
 
   /** Returns the IDs of the selected brokers, without checking that explicitly named ones exist. */

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
       "Show which partitions should move to other nodes, and why. The plan evens out"
           + " replicas and leaders within each topic, and spreads replicas over racks.",
       "--execute submits the plan to the active controller, which continues even"
- + " if this command is interrupted."
+          + " if this command is interrupted."
     },
     subcommands = {
       BalancerCommands.Pause.class,

@@ -47,8 +47,8 @@ final class ClusterConfig extends CommandGroup {
 
   @Command(
       name = "get",
-      description = "Show the cluster-wide dynamic settings, or with --node all settings of one"
- + " broker.")
+      description =
+          "Show the cluster-wide dynamic settings, or with --node all settings of one" + " broker.")
   static final class Get extends OfNodes {
     @Parameters(
         arity = "0..*",
@@ -83,7 +83,8 @@ final class ClusterConfig extends CommandGroup {
         ResourceSettings nodes = settings(admin);
         if (RetentionPreview.affectsRetention(set, unset) && confirmation.isNeeded(out)) {
           try (Reports reports = cluster.reports()) {
-            confirmation.ask(out, new RetentionPreview(admin, reports).previewBrokerChange(nodes, set, unset));
+            confirmation.ask(
+                out, new RetentionPreview(admin, reports).previewBrokerChange(nodes, set, unset));
           }
         }
         SettingsPrinter printer = new SettingsPrinter(nodes, admin, out);
@@ -96,7 +97,9 @@ final class ClusterConfig extends CommandGroup {
     }
   }
 
-  @Command(name = "set", description = "Set dynamic values, which override the nodes' settings files.")
+  @Command(
+      name = "set",
+      description = "Set dynamic values, which override the nodes' settings files.")
   static final class Set extends Change {
     @Parameters(
         arity = "1..*",
@@ -110,7 +113,9 @@ final class ClusterConfig extends CommandGroup {
     }
   }
 
-  @Command(name = "unset", description = "Remove dynamic values that were set with 'barnabas cluster config set'.")
+  @Command(
+      name = "unset",
+      description = "Remove dynamic values that were set with 'barnabas cluster config set'.")
   static final class Unset extends Change {
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The settings.")
     private List<String> names = new ArrayList<>();

@@ -60,14 +60,18 @@ final class ClusterFeatures extends CommandGroup {
     }
   }
 
-  @Command(name = "upgrade", description = "Raise feature levels. All nodes must support the new levels.")
+  @Command(
+      name = "upgrade",
+      description = "Raise feature levels. All nodes must support the new levels.")
   static final class Upgrade extends Change {
     Upgrade() {
       super(UpgradeType.UPGRADE);
     }
   }
 
-  @Command(name = "downgrade", description = "Lower feature levels, unless that would lose metadata.")
+  @Command(
+      name = "downgrade",
+      description = "Lower feature levels, unless that would lose metadata.")
   static final class Downgrade extends Change {
     Downgrade() {
       super(UpgradeType.SAFE_DOWNGRADE);

@@ -71,8 +71,7 @@ final class ClusterPins extends CommandGroup {
 
   @Command(
       name = "add",
-      description =
-          "Pin partitions to their current replicas. --all excludes internal topics.")
+      description = "Pin partitions to their current replicas. --all excludes internal topics.")
   static final class Add extends Change {
     Add() {
       super(true);

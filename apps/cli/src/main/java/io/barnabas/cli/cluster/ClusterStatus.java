@@ -24,10 +24,10 @@ import picocli.CommandLine.Command;
     description = {
       "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
       "The exit code is 0 if the cluster is healthy, 3 if it is not, and 1 if no"
- + " node responds. Healthy means that all brokers and voters are up and"
- + " responsive; no disk is full, failed or hung; tiered storage and the"
- + " background tasks work; no partition is offline or under-replicated; no"
- + " certificate has expired; and no loss of records is waiting to be accepted."
+          + " node responds. Healthy means that all brokers and voters are up and"
+          + " responsive; no disk is full, failed or hung; tiered storage and the"
+          + " background tasks work; no partition is offline or under-replicated; no"
+          + " certificate has expired; and no loss of records is waiting to be accepted."
     })
 final class ClusterStatus extends ClientCommand {
   private static final int UNHEALTHY = 3;

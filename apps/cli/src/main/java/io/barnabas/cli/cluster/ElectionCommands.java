@@ -73,21 +73,21 @@ final class ElectionCommands {
       name = "elect-unclean",
       description = {
         "Run an unclean election, which makes the running replica with the newest"
- + " records the leader of an offline partition. The command first shows what"
- + " would be lost with each replica.",
+            + " records the leader of an offline partition. The command first shows what"
+            + " would be lost with each replica.",
         "If the elected replica is corrupt, it copies its missing records from the"
- + " running replicas, and skips those that none has. If its data directory is"
- + " gone, it starts with an empty log. In both cases all other replicas,"
- + " including stopped ones, set their files aside and copy the new leader's"
- + " log. Otherwise they set aside only the records that the new leader lacks.",
+            + " running replicas, and skips those that none has. If its data directory is"
+            + " gone, it starts with an empty log. In both cases all other replicas,"
+            + " including stopped ones, set their files aside and copy the new leader's"
+            + " log. Otherwise they set aside only the records that the new leader lacks.",
         "Acknowledged records that the new leader lacks or cannot read are lost."
       })
   static final class Unclean extends ClientCommand.WithReports {
     @Parameters(
         arity = "1..*",
         paramLabel = "TOPIC[:PARTITIONS]",
-        description = "The partitions, such as words:0,3. Partitions that are online are not"
- + " changed.")
+        description =
+            "The partitions, such as words:0,3. Partitions that are online are not" + " changed.")
     private List<String> choices = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Only show what would be lost.")

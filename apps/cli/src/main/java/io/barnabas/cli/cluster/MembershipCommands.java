@@ -43,7 +43,7 @@ final class MembershipCommands {
         names = "--avoidable",
         description =
             "Ignore outages that waiting cannot avoid, such as that of a partition with"
- + " only one replica.")
+                + " only one replica.")
     private boolean isOnlyAvoidable;
 
     private boolean isReady;
@@ -89,8 +89,9 @@ final class MembershipCommands {
 
   @Command(
       name = "remove-controller",
-      description = "Remove a controller from the quorum's voters. If the node is also a"
- + " broker, it remains one.")
+      description =
+          "Remove a controller from the quorum's voters. If the node is also a"
+              + " broker, it remains one.")
   static final class RemoveController extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "NODE", description = "The node.id of the controller.")
     private int id;
@@ -145,8 +146,7 @@ final class MembershipCommands {
   @Command(
       name = "ready-to-remove",
       description = {
-        "Check whether brokers are drained, so that they can be shut down"
- + " permanently.",
+        "Check whether brokers are drained, so that they can be shut down" + " permanently.",
         "The exit code is 0 if they are, 3 if not, 1 if no node responds."
       })
   static final class ReadyToRemove extends ClientCommand {
@@ -173,7 +173,8 @@ final class MembershipCommands {
       readiness.reasons().forEach(out::line);
       out.line(
           "First run: "
-              + cluster.withConnectionOptions(ShellCommand.of("cluster drain", readiness.nodes().toArray())));
+              + cluster.withConnectionOptions(
+                  ShellCommand.of("cluster drain", readiness.nodes().toArray())));
     }
 
     @Override
@@ -212,7 +213,7 @@ final class MembershipCommands {
         "Unregister a node that is permanently gone. Partitions stop waiting for it, so records"
             + " that only this node has are lost.",
         "For a running broker, use remove-broker instead, which copies its replicas"
- + " first. After unregister, run remove-broker to replace the node's replicas."
+            + " first. After unregister, run remove-broker to replace the node's replicas."
       })
   static final class Unregister extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "NODE", description = "The node.id of the node.")

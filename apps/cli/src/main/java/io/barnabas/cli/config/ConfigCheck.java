@@ -25,9 +25,8 @@ import picocli.CommandLine.Parameters;
     name = "check",
     description = {
       "Show the effect of each line of a settings file, such as Apache Kafka's"
- + " server.properties.",
-      "The exit code is 0 if the file is valid and has no unknown settings, and 1"
- + " otherwise."
+          + " server.properties.",
+      "The exit code is 0 if the file is valid and has no unknown settings, and 1" + " otherwise."
     })
 final class ConfigCheck implements Callable<Integer> {
   private static final int REFUSED = 1;
@@ -40,6 +39,7 @@ final class ConfigCheck implements Callable<Integer> {
 
   /**
    * One line of the settings file, with the effect that its setting has.
+   *
    * @param number the line number, or 0 if it is unknown
    */
   private record Line(int number, GivenSetting setting) {}

@@ -126,7 +126,10 @@ public final class StartSettings {
     String warning =
         nothing.isEmpty() ? "" : " These settings change nothing here: " + nothing + ".";
     return Optional.of(
-        (unknown + warning + others + file.map(path -> " See " + configCheckCommand(path) + ".").orElse(""))
+        (unknown
+                + warning
+                + others
+                + file.map(path -> " See " + configCheckCommand(path) + ".").orElse(""))
             .trim());
   }
 

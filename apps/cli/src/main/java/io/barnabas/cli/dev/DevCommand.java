@@ -30,8 +30,8 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--dir"},
       paramLabel = "DIRECTORY",
-      description = "The cluster's directory. Default: a temporary directory that is deleted on"
- + " exit.")
+      description =
+          "The cluster's directory. Default: a temporary directory that is deleted on" + " exit.")
   private @Nullable Path directory;
 
   @Option(
@@ -40,8 +40,7 @@ public final class DevCommand implements Callable<Integer> {
       description = {
         "The first node's port for clients. The other nodes get the next ports. The"
             + " ports for the quorum, for metrics and for the console follow.",
-        "0 picks any free ports. Default: 9092 and up if those are free, else any"
- + " free ports."
+        "0 picks any free ports. Default: 9092 and up if those are free, else any" + " free ports."
       })
   private @Nullable Integer port;
 
@@ -56,17 +55,19 @@ public final class DevCommand implements Callable<Integer> {
       names = "--stop-on-eof",
       description =
           "Also stop when standard input closes. If standard input is a pipe, the"
- + " cluster cannot outlive the program that started it.")
+              + " cluster cannot outlive the program that started it.")
   private boolean stopsOnEof;
 
-  @Option(names = "--tiered", description = "Enable tiered storage, with a local folder as the object store.")
+  @Option(
+      names = "--tiered",
+      description = "Enable tiered storage, with a local folder as the object store.")
   private boolean isTiered;
 
   @Option(
       names = "--schema-registry",
       description =
           "Enable the schema registry, on ports 8081 and up if those are free. With"
- + " --port, its ports follow the console's port.")
+              + " --port, its ports follow the console's port.")
   private boolean hasSchemaRegistry;
 
   /**

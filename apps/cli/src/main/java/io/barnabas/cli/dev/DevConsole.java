@@ -63,6 +63,7 @@ final class DevConsole implements Cluster {
 
   /**
    * Serves the web console on a loopback address until the process ends.
+   *
    * @param port the preferred port; a free one is chosen if it is in use
    * @return the console's URL
    */

@@ -41,9 +41,10 @@ final class DevLayout {
   /**
    * Returns the nodes of the cluster in a directory, and first writes their settings files if the
    * directory has none.
+   *
    * @param nodes the node count; empty means the existing count, or {@link #DEFAULT_NODES}
    * @param port the first new node's client port; the other nodes get the next ports. 0 means any
-   * free ports. Empty means the default ports if they are free, else any.
+   *     free ports. Empty means the default ports if they are free, else any.
    */
   static List<DevMember> open(Path directory, OptionalInt nodes, OptionalInt port)
       throws IOException {

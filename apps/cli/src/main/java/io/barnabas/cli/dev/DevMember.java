@@ -10,6 +10,7 @@ import java.util.Properties;
 
 /**
  * One node of the dev cluster, as described by its settings file.
+ *
  * @param log the file that receives its log output
  * @param address where clients reach it, as host:port
  * @param http its listener for metrics and the console; empty if its file names none

@@ -27,7 +27,10 @@ import picocli.CommandLine.Option;
 public final class EventsCommand extends ClientCommand {
   private static final long PAUSE_MS = 500;
 
-  @Option(names = "--only", paramLabel = "SUBJECT", description = "Only events about nodes, partitions or groups.")
+  @Option(
+      names = "--only",
+      paramLabel = "SUBJECT",
+      description = "Only events about nodes, partitions or groups.")
   private @Nullable EventSubject subject;
 
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic's events.")
@@ -51,8 +54,9 @@ public final class EventsCommand extends ClientCommand {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Only events since this time, such as 2026-11-21T13:00:00Z, or 1h30m for"
- + " that long ago.")
+      description =
+          "Only events since this time, such as 2026-11-21T13:00:00Z, or 1h30m for"
+              + " that long ago.")
   private @Nullable String since;
 
   @Option(names = "--until", paramLabel = "TIME", description = "Only events before this time.")

@@ -58,7 +58,9 @@ public final class ExplainCommand extends CommandGroup {
         verdict = verdict(explanation);
         out.show(
             explanation,
-            () -> ExplanationText.lines(explanation, cluster::withConnectionOptions).forEach(out::line));
+            () ->
+                ExplanationText.lines(explanation, cluster::withConnectionOptions)
+                    .forEach(out::line));
       }
     }
 
@@ -99,8 +101,8 @@ public final class ExplainCommand extends CommandGroup {
 
   @Command(
       name = "node",
-      description = "Explain why a node is fenced, what fills its disks, and what causes its"
- + " load.")
+      description =
+          "Explain why a node is fenced, what fills its disks, and what causes its" + " load.")
   static final class OfNode extends Subject {
     @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
     private int node;
@@ -117,7 +119,7 @@ public final class ExplainCommand extends CommandGroup {
       name = "topic",
       description =
           "Explain why a topic's partitions are offline or under-replicated, why"
- + " leaders changed, and why old records have not been deleted.")
+              + " leaders changed, and why old records have not been deleted.")
   static final class OfTopic extends Subject {
     @Parameters(paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
@@ -130,8 +132,11 @@ public final class ExplainCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "partition", description = "Explain why a partition is offline or under-replicated, why its leader"
- + " changed, and why old records have not been deleted.")
+  @Command(
+      name = "partition",
+      description =
+          "Explain why a partition is offline or under-replicated, why its leader"
+              + " changed, and why old records have not been deleted.")
   static final class OfPartition extends Subject {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
@@ -149,8 +154,8 @@ public final class ExplainCommand extends CommandGroup {
 
   @Command(
       name = "group",
-      description = "Explain why a group lags, rebalances, receives no records, or lost its"
- + " position.")
+      description =
+          "Explain why a group lags, rebalances, receives no records, or lost its" + " position.")
   static final class OfGroup extends Subject {
     @Parameters(paramLabel = "GROUP", description = "The group.")
     private String group = "";

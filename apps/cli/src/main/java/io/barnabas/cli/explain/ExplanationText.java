@@ -29,6 +29,7 @@ public final class ExplanationText {
 
   /**
    * Formats an explanation as lines of text, which are not yet escaped for the terminal.
+   *
    * @param connected adds the user's connection options to a suggested command
    */
   static List<String> lines(Explanation explanation, UnaryOperator<ShellCommand> connected) {

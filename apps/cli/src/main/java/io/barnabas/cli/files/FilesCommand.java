@@ -30,7 +30,7 @@ abstract class FilesCommand implements Callable<Integer> {
       arity = "1..*",
       description =
           "Log files, partition directories, or data directories. A data directory"
- + " includes all its partitions.")
+              + " includes all its partitions.")
   private List<Path> paths = List.of();
 
   @Option(names = "--json", description = "Print JSON.")

@@ -23,7 +23,8 @@ final class InternalRecords {
 
   private static String fields(Map<?, ?> fields) {
     return fields.entrySet().stream()
-        .map(field -> splitCamelCase(field.getKey().toString()) + " " + formatValue(field.getValue()))
+        .map(field ->
+            splitCamelCase(field.getKey().toString()) + " " + formatValue(field.getValue()))
         .collect(joining(", "));
   }
 
@@ -31,7 +32,8 @@ final class InternalRecords {
     return switch (value) {
       case String text -> Json.of(text);
       case InternalRecord.Time time -> Amounts.time(time.millis());
-      case List<?> list -> list.stream().map(InternalRecords::formatValue).collect(joining(", ", "[", "]"));
+      case List<?> list ->
+          list.stream().map(InternalRecords::formatValue).collect(joining(", ", "[", "]"));
       case Map<?, ?> map -> "(" + fields(map) + ")";
       default -> value.toString();
     };

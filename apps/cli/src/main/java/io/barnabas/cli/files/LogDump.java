@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "dump",
     description = {
       "Show the batches in segment files, and the entries of indexes, snapshots,"
- + " checkpoints and journals.",
+          + " checkpoints and journals.",
       "Corrupt bytes are marked, and make the exit code 1."
     })
 final class LogDump extends FilesCommand {

@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
     name = "export",
     description = {
       "Print the records of a log, such as a set-aside folder, as input for"
- + " 'barnabas produce --format json'.",
+          + " 'barnabas produce --format json'.",
       "Transaction markers and aborted transactions are left out. A transaction"
- + " whose marker is not in the files is exported, with a warning.",
+          + " whose marker is not in the files is exported, with a warning.",
       "Corrupt bytes are skipped, named on standard error, and make the exit code 1."
     })
 final class LogExport extends FilesCommand {
@@ -108,7 +108,8 @@ final class LogExport extends FilesCommand {
           case Corruption damage -> skip(damage, out);
           case BatchHeader batch -> {
             if (!batch.isControl()) {
-              Outcome outcome = batch.isTransactional() ? outcomes.of(batch) : Outcome.COMMITTED;
+              Outcome outcome =
+                  batch.isTransactional() ? outcomes.outcomeOf(batch) : Outcome.COMMITTED;
               export(reader, batch, outcome, partition, out);
             }
           }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     name = "offsets",
     description = {
       "Show the range of offsets and timestamps in each segment, or find the"
- + " record at an offset or a time.",
+          + " record at an offset or a time.",
       "The exit code is 1 if a file is corrupt."
     })
 final class LogOffsets extends FilesCommand {
@@ -53,7 +53,7 @@ final class LogOffsets extends FilesCommand {
         required = true,
         description =
             "Find the first record at or after this time in each partition. The time is"
- + " like 2026-11-21T13:00:00Z, or milliseconds since 1970.")
+                + " like 2026-11-21T13:00:00Z, or milliseconds since 1970.")
     private @Nullable String time;
 
     /**

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
     name = "verify",
     description = {
       "Verify the files' checksums and their consistency with each other, and"
- + " report the corrupt parts.",
+          + " report the corrupt parts.",
       "The exit code is 0 if nothing is corrupt, else 1."
     })
 final class LogVerify extends FilesCommand {

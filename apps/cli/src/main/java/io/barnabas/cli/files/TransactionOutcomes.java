@@ -60,7 +60,7 @@ final class TransactionOutcomes {
    * Returns whether a transactional batch was committed or aborted. The outcome is unknown for a
    * batch that a running node appended after the segments were read.
    */
-  Outcome of(BatchHeader batch) {
+  Outcome outcomeOf(BatchHeader batch) {
     return Optional.ofNullable(changes.get(batch.producerId()))
         .filter(_ -> batch.baseOffset() < endOffset)
         .map(outcomes -> outcomes.floorEntry(batch.baseOffset()))

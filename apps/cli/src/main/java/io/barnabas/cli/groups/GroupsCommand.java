@@ -120,7 +120,9 @@ public final class GroupsCommand extends CommandGroup {
      * allowed constants.
      */
     static <E extends Enum<E>> Set<E> parseEnumOption(String what, List<String> texts, Set<E> all) {
-      return texts.stream().map(text -> parseEnumOption(what, text, all)).collect(Collectors.toSet());
+      return texts.stream()
+          .map(text -> parseEnumOption(what, text, all))
+          .collect(Collectors.toSet());
     }
 
     private static <E extends Enum<E>> E parseEnumOption(String what, String text, Set<E> all) {
@@ -173,8 +175,7 @@ public final class GroupsCommand extends CommandGroup {
       description = {
         "Preview a reset of a group's offsets; --execute commits the new offsets.",
         "The group must have no members. A missing group is created.",
-        "An offset outside the log is clamped to the log start offset or the log"
- + " end offset."
+        "An offset outside the log is clamped to the log start offset or the log" + " end offset."
       })
   static final class Reset extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "GROUP", description = "The group.")
@@ -194,7 +195,7 @@ public final class GroupsCommand extends CommandGroup {
         paramLabel = "WHERE",
         description = {
           "The new position: beginning, end, an offset, -N for the last N records of"
- + " each partition, a time such as 2026-11-21T13:00:00Z,",
+              + " each partition, a time such as 2026-11-21T13:00:00Z,",
           "or a duration such as 1h30m or 7d for that long ago."
         })
     private @Nullable String where;

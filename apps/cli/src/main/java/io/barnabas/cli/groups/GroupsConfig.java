@@ -58,9 +58,7 @@ final class GroupsConfig extends CommandGroup {
     }
   }
 
-  @Command(
-      name = "unset",
-      description = "Remove a group's overrides, so that the defaults apply.")
+  @Command(name = "unset", description = "Remove a group's overrides, so that the defaults apply.")
   static final class Unset extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "GROUP", description = "The group.")
     private String group = "";

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     name = "redrive",
     description = {
       "Count the dead letters of a share group; --execute sends the records back"
- + " to their source topics.",
+          + " to their source topics.",
       "Each record is appended to its source partition again, so all groups of the topic get it.",
       "The share group GROUP.redrive keeps the progress: the next run sends only newer dead"
           + " letters."
@@ -110,7 +110,9 @@ final class GroupsRedrive extends ClientCommand {
     redrive.firstSkipped().forEach(each -> firsts.putIfAbsent(each.id(), each.offset()));
     firsts.forEach((id, offset) ->
         out.line(
-            "  " + cluster.withConnectionOptions(Redrive.resumeAt(redrive.progressGroup(), id, offset))));
+            "  "
+                + cluster.withConnectionOptions(
+                    Redrive.resumeAt(redrive.progressGroup(), id, offset))));
   }
 
   private void print(ClientFactory cluster, Output out, Redrive redrive) {

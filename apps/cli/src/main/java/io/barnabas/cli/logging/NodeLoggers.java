@@ -28,6 +28,7 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
 
   /**
    * Creates the logger factory.
+   *
    * @param levels the initial levels by logger name, with {@link #ROOT} for the root logger
    */
   NodeLoggers(Map<String, String> levels) {

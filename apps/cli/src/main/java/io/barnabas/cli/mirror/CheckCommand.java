@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
     name = "check",
     description = {
       "Show what a mirror would not copy, and estimate how long the copy would"
- + " take. Changes nothing.",
+          + " take. Changes nothing.",
       "The exit code is 3 if topics cannot be copied."
     })
 final class CheckCommand extends ClientCommand.WithAdmin {

@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas mirror}, and its subcommands that define mirrors. */
 @Command(
     name = "mirror",
-    description = "Copy topics from Kafka or Barnabas with their offsets, and fail over to"
- + " the copies.",
+    description =
+        "Copy topics from Kafka or Barnabas with their offsets, and fail over to" + " the copies.",
     subcommands = {
       CheckCommand.class,
       MirrorCommand.Create.class,
@@ -50,9 +50,9 @@ public final class MirrorCommand extends CommandGroup {
 
   static final String TOPICS =
       "A regular expression that must match the whole topic name. Default: all"
- + " topics except internal ones.";
-  static final String THROTTLE = "The most that each node may fetch per second, such as 20MiB, or none for"
- + " no limit.";
+          + " topics except internal ones.";
+  static final String THROTTLE =
+      "The most that each node may fetch per second, such as 20MiB, or none for" + " no limit.";
 
   static long bytesPerSecond(String rate) {
     return rate.equals("none") ? 0 : Sizes.parseRate(rate);
@@ -75,8 +75,9 @@ public final class MirrorCommand extends CommandGroup {
 
   @Command(
       name = "create",
-      description = "Create a mirror, which copies topics, their settings, group offsets, ACLs"
- + " and quotas.")
+      description =
+          "Create a mirror, which copies topics, their settings, group offsets, ACLs"
+              + " and quotas.")
   static final class Create extends Named {
     @Mixin private SourceOptions from = new SourceOptions();
 
@@ -99,7 +100,8 @@ public final class MirrorCommand extends CommandGroup {
       out.show(
           view,
           "Created the mirror %s. Follow it with: %s"
-              .formatted(mirror, cluster.withConnectionOptions(ShellCommand.of("mirror status", mirror))));
+              .formatted(
+                  mirror, cluster.withConnectionOptions(ShellCommand.of("mirror status", mirror))));
     }
 
     private static void checkDiffers(ClientFactory source, ClientFactory target) {
@@ -177,8 +179,10 @@ public final class MirrorCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "resume", description = "Resume copying after a pause, or after the mirror stopped at an invalid"
- + " batch.")
+  @Command(
+      name = "resume",
+      description =
+          "Resume copying after a pause, or after the mirror stopped at an invalid" + " batch.")
   static final class Resume extends Named {
     @Override
     void run(String mirror, ClientFactory cluster, Reports reports, Output out) {

@@ -34,8 +34,9 @@ final class PromoteCommand extends MirrorCommand.Named {
 
   @Option(
       names = "--force",
-      description = "Promote even though the source is lost: abandon the records that are not"
- + " copied yet, and abort open transactions.")
+      description =
+          "Promote even though the source is lost: abandon the records that are not"
+              + " copied yet, and abort open transactions.")
   private boolean isForced;
 
   @Option(
@@ -45,23 +46,28 @@ final class PromoteCommand extends MirrorCommand.Named {
 
   @Option(
       names = "--ignore-missed-tombstones",
-      description = "Do not wait for compacted topics whose tombstones the mirror may have"
- + " missed. Use this after 'barnabas mirror verify' has found no difference.")
+      description =
+          "Do not wait for compacted topics whose tombstones the mirror may have"
+              + " missed. Use this after 'barnabas mirror verify' has found no difference.")
   private boolean ignoresMissedTombstones;
 
   @Option(
       names = "--restore-offsets",
-      description = "Also apply the source's offsets to groups that have already committed"
- + " offsets on this cluster.")
+      description =
+          "Also apply the source's offsets to groups that have already committed"
+              + " offsets on this cluster.")
   private boolean restoresOffsets;
 
   @Option(
       names = "--keep-offsets",
-      description = "With --force: do not rewind groups to the time up to which all topics are"
- + " completely copied.")
+      description =
+          "With --force: do not rewind groups to the time up to which all topics are"
+              + " completely copied.")
   private boolean keepsOffsets;
 
-  @Option(names = "--execute", description = "Promote the topics, and wait until they are writable.")
+  @Option(
+      names = "--execute",
+      description = "Promote the topics, and wait until they are writable.")
   private boolean executes;
 
   @Option(

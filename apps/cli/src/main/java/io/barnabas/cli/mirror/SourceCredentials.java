@@ -49,6 +49,7 @@ final class SourceCredentials {
   /**
    * Returns the client settings that the nodes need for the mirror, with the contents of key stores
    * and trust stores as PEM text.
+   *
    * @throws AdminException if a mirror cannot use the settings; the message quotes no secret
    */
   Map<String, String> toMirrorSettings(Consumer<String> warnings) {

@@ -22,14 +22,14 @@ final class SourceOptions {
       paramLabel = "HOST:PORT",
       description =
           "The source cluster's bootstrap servers. For verify without --from-config,"
- + " the default is the mirror's source.")
+              + " the default is the mirror's source.")
   private @Nullable String servers;
 
   @Option(
       names = "--from-config",
       paramLabel = "FILE",
-      description = "A file with client settings for the source, in the format of"
- + " --client-config.")
+      description =
+          "A file with client settings for the source, in the format of" + " --client-config.")
   private @Nullable Path file;
 
   /**
@@ -45,8 +45,10 @@ final class SourceOptions {
   /**
    * Connects and authenticates to the source cluster once, so that a failure can be reported as the
    * source's.
+   *
    * @param otherwise the servers of an existing mirror, used if {@code --from} is missing. Another
-   * user may have chosen them, so they are never combined with {@code --from-config}'s credentials
+   *     user may have chosen them, so they are never combined with {@code --from-config}'s
+   *     credentials
    */
   Reached connectToSource(Optional<String> otherwise, Output out) {
     Reached source = read(otherwise, out);
@@ -74,7 +76,8 @@ final class SourceOptions {
             .or(() -> otherwise.filter(_ -> file == null))
             .orElseThrow(() -> new InvalidArgumentException("Name the source with --from."));
     ClientFactory clients = ClientFactory.of(address, Optional.ofNullable(file));
-    Map<String, String> settings = new SourceCredentials(clients.settings(out)).toMirrorSettings(out::warn);
+    Map<String, String> settings =
+        new SourceCredentials(clients.settings(out)).toMirrorSettings(out::warn);
     return new Reached(clients, new MirrorSource(clients.servers(), settings));
   }
 

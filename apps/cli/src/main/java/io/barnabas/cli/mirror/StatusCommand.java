@@ -82,7 +82,8 @@ final class StatusCommand extends MirrorCommand.Named {
     MirrorText.printLeftOut(view.leftOut(), out);
     for (Finding finding : findings) {
       out.line("");
-      ExplanationText.lines(finding, Times.nowMs(), cluster::withConnectionOptions).forEach(out::line);
+      ExplanationText.lines(finding, Times.nowMs(), cluster::withConnectionOptions)
+          .forEach(out::line);
     }
   }
 }

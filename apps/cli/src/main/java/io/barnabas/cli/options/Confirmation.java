@@ -19,8 +19,9 @@ import picocli.CommandLine.Option;
 public final class Confirmation {
   @Option(
       names = {"-y", "--yes"},
-      description = "Do not ask for confirmation before records are lost. The question is asked"
- + " only at a terminal.")
+      description =
+          "Do not ask for confirmation before records are lost. The question is asked"
+              + " only at a terminal.")
   private boolean yes;
 
   /**
@@ -41,6 +42,7 @@ public final class Confirmation {
   /**
    * Prints what would be lost and asks for confirmation, unless the list is empty. Call it only if
    * {@link #isNeeded} is true.
+   *
    * @throws AdminException if the user does not answer yes
    */
   public void ask(Output out, List<String> losses) {

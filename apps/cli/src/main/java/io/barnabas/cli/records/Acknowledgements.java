@@ -40,6 +40,7 @@ final class Acknowledgements {
 
   /**
    * Creates an empty tracker.
+   *
    * @param outcome the word that messages use for an acknowledged line, such as "written"
    */
   Acknowledgements(String outcome) {
@@ -49,7 +50,7 @@ final class Acknowledgements {
   /**
    * Notes that a line was written. The offset is -1 if the broker sent no response, as with acks=0.
    */
-  void acknowledged(long line, int partition, long offset) {
+  void recordAcknowledged(long line, int partition, long offset) {
     lock.lock();
     try {
       written.add(line);

@@ -71,7 +71,7 @@ public final class ConsumeCommand extends ClientCommand {
       names = "--share",
       description = {
         "Treat --group as a share group: acknowledge each printed record, and stop"
- + " when the group has processed all records that the topic has now."
+            + " when the group has processed all records that the topic has now."
       })
   private boolean share;
 
@@ -81,7 +81,7 @@ public final class ConsumeCommand extends ClientCommand {
       description = {
         "With --share: accept, release or reject the records. Default: accept.",
         "A release uses up one of a record's delivery attempts, so with release the"
- + " command stops after the first fetch that returns records."
+            + " command stops after the first fetch that returns records."
       })
   private QueueWorker.@Nullable Ack ack;
 
@@ -91,7 +91,7 @@ public final class ConsumeCommand extends ClientCommand {
       description = {
         "Where to begin: beginning, end, an offset, -N for the last N records of each partition,",
         "a time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m or 7d for"
- + " that long ago. Default: beginning."
+            + " that long ago. Default: beginning."
       })
   private @Nullable String from;
 

@@ -25,7 +25,7 @@ final class DecodeOptions {
       names = {"-d", "--decode"},
       description =
           "Decode Avro, Protobuf and JSON Schema keys and values with the cluster's"
- + " schema registry, and print and search them as JSON.")
+              + " schema registry, and print and search them as JSON.")
   private boolean decodes;
 
   @Option(
@@ -35,7 +35,10 @@ final class DecodeOptions {
           "How to read keys: ${COMPLETION-CANDIDATES}. Default: schema with --decode, else bytes.")
   private @Nullable FieldFormat keyFormat;
 
-  @Option(names = "--value-format", paramLabel = "FORMAT", description = "How to read values, with the same formats and default as --key-format.")
+  @Option(
+      names = "--value-format",
+      paramLabel = "FORMAT",
+      description = "How to read values, with the same formats and default as --key-format.")
   private @Nullable FieldFormat valueFormat;
 
   @Option(
@@ -43,8 +46,8 @@ final class DecodeOptions {
       paramLabel = "CONTEXT",
       description =
           "The schema registry context in which to look up the records' schema IDs,"
- + " such as .eu. Default: the context in which TOPIC-key or TOPIC-value has"
- + " the ID.")
+              + " such as .eu. Default: the context in which TOPIC-key or TOPIC-value has"
+              + " the ID.")
   private @Nullable String context;
 
   boolean choosesValueFormat() {

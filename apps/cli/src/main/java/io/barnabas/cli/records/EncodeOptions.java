@@ -22,7 +22,7 @@ final class EncodeOptions {
       names = {"-e", "--encode"},
       description =
           "Encode each value from JSON with the latest schema of the subject"
- + " TOPIC-value. The same as --value-format schema.")
+              + " TOPIC-value. The same as --value-format schema.")
   private boolean encodes;
 
   @Option(
@@ -55,19 +55,29 @@ final class EncodeOptions {
       description = "How to write keys. For schema, the default subject is TOPIC-key.")
   private @Nullable FieldFormat keyFormat;
 
-  @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "Encode keys with this subject's schema.")
+  @Option(
+      names = "--key-subject",
+      paramLabel = "SUBJECT",
+      description = "Encode keys with this subject's schema.")
   private @Nullable String keySubject;
 
-  @Option(names = "--key-version", paramLabel = "N", description = "Encode keys with this version of the schema. Default: the latest.")
+  @Option(
+      names = "--key-version",
+      paramLabel = "N",
+      description = "Encode keys with this version of the schema. Default: the latest.")
   private @Nullable Integer keyVersion;
 
-  @Option(names = "--key-message", paramLabel = "TYPE", description = "Encode keys as this Protobuf message. Default: the schema's first.")
+  @Option(
+      names = "--key-message",
+      paramLabel = "TYPE",
+      description = "Encode keys as this Protobuf message. Default: the schema's first.")
   private @Nullable String keyMessage;
 
   @Option(
       names = "--ignore-rules",
-      description = "Encode even if the schema has rules that would change the records, such as"
- + " encryption. The rules are not applied.")
+      description =
+          "Encode even if the schema has rules that would change the records, such as"
+              + " encryption. The rules are not applied.")
   private boolean ignoresRules;
 
   /** Encodes the keys and values of lines. Null stays null. */

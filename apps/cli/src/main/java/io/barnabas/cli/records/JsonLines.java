@@ -134,7 +134,8 @@ final class JsonLines implements LineFormat {
    * Parses the bytes as one JSON record, or returns empty if they are blank. It decodes the UTF-8
    * itself, because the JSON parser would guess an encoding and accept malformed UTF-8.
    */
-  private Optional<ProducerRecord<byte[], byte[]>> parseUtf8Record(byte[] bytes) throws IOException {
+  private Optional<ProducerRecord<byte[], byte[]>> parseUtf8Record(byte[] bytes)
+      throws IOException {
     String text;
     try {
       text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -153,7 +154,8 @@ final class JsonLines implements LineFormat {
    * Parses a line that is not valid UTF-8 as the output of kcat, which escapes only ASCII
    * characters and prints all other bytes raw. Throws {@code notText} if the line is not from kcat.
    */
-  private JsonRecord parseBinaryKcatRecord(byte[] bytes, CharacterCodingException notText) throws IOException {
+  private JsonRecord parseBinaryKcatRecord(byte[] bytes, CharacterCodingException notText)
+      throws IOException {
     String text = new String(bytes, ISO_8859_1);
     try {
       return parse(text.replaceFirst("^\u00ef\u00bb\u00bf", ""), ISO_8859_1)

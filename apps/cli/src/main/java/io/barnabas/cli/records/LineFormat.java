@@ -16,6 +16,7 @@ sealed interface LineFormat permits PlainLines, JsonLines {
 
   /**
    * Checks, after the last line, that no record is incomplete.
+   *
    * @throws io.barnabas.admin.AdminException if the input ends inside a record
    */
   default void checkInputComplete() {}

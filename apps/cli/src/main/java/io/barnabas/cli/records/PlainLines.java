@@ -30,10 +30,11 @@ final class PlainLines implements LineFormat {
 
   /**
    * Creates a parser for plain lines.
+   *
    * @param separator the text between key and value; null if there are no keys
    * @param encodesKeys whether keys are text that is encoded later, without a byte order mark
    * @param encodesValues whether values are text that is encoded later. Blank lines are then
-   * skipped, and a carriage return is white space
+   *     skipped, and a carriage return is white space
    */
   PlainLines(String topic, @Nullable String separator, boolean encodesKeys, boolean encodesValues) {
     this.encodesKeys = encodesKeys;

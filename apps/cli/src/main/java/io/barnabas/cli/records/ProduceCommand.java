@@ -86,14 +86,14 @@ public final class ProduceCommand extends ClientCommand {
       paramLabel = "FORMAT",
       description = {
         "The format of the lines: text, or json for a record with its key, value,"
- + " headers, partition and timestamp. Default: text."
+            + " headers, partition and timestamp. Default: text."
       })
   private Format format = Format.text;
 
   @Option(
       names = "--ignore-partitions",
-      description = "With --format json: ignore the partitions in the input, and choose them by"
- + " key.")
+      description =
+          "With --format json: ignore the partitions in the input, and choose them by" + " key.")
   private boolean ignoresPartitions;
 
   @Option(
@@ -161,7 +161,8 @@ public final class ProduceCommand extends ClientCommand {
       progress = Progress.onTerminal();
       ProducerShutdown end = new ProducerShutdown(producer, progress, done);
       Input input = input(in, encoders);
-      found = write(producer, input, () -> awaitWritableTopic(target, producer, out), progress, done);
+      found =
+          write(producer, input, () -> awaitWritableTopic(target, producer, out), progress, done);
       end.closeAfterCompletion();
       input.format().warnings().forEach(out::warn);
     } catch (IOException e) {
@@ -172,7 +173,8 @@ public final class ProduceCommand extends ClientCommand {
             .map(line -> new AdminException(target.describeFailure(line), line.reason()))
             .or(() -> found);
     if (problem.isPresent()) {
-      throw new AdminException(problem.get().getMessage() + " " + done.describeWrittenLines(), problem.get());
+      throw new AdminException(
+          problem.get().getMessage() + " " + done.describeWrittenLines(), problem.get());
     }
     if (!quiet) {
       print(out, progress, done);
@@ -267,7 +269,8 @@ public final class ProduceCommand extends ClientCommand {
    * Waits until the topic is writable, warns if it was auto-created, and returns its number of
    * partitions.
    */
-  private int awaitWritableTopic(WritableTopic target, Producer<byte[], byte[]> producer, Output out) {
+  private int awaitWritableTopic(
+      WritableTopic target, Producer<byte[], byte[]> producer, Output out) {
     int partitions =
         target.awaitWritable(producer, partition, keySeparator != null || format == Format.json);
     if (target.isNew()) {
@@ -306,7 +309,7 @@ public final class ProduceCommand extends ClientCommand {
             record,
             (metadata, failure) -> {
               if (failure == null) {
-                done.acknowledged(number, metadata.partition(), metadata.offset());
+                done.recordAcknowledged(number, metadata.partition(), metadata.offset());
               } else {
                 done.recordFailure(number, metadata.partition(), failure);
               }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prints consumed records, either as tab-separated fields or as one JSON object per line. In the
  * text form, keys and values appear as decoded JSON or as their unchanged bytes.
+ *
  * @param withPlace whether to print partition and offset
  * @param isConsumed whether a group commits the printed records, and so will not get them again
  */

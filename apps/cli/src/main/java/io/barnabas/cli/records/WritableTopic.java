@@ -59,7 +59,8 @@ final class WritableTopic {
    * @return the number of partitions
    * @throws AdminException if records cannot be written
    */
-  int awaitWritable(Producer<byte[], byte[]> producer, @Nullable Integer partition, boolean isKeyed) {
+  int awaitWritable(
+      Producer<byte[], byte[]> producer, @Nullable Integer partition, boolean isKeyed) {
     boolean wasMissing = isMissing();
     List<PartitionInfo> all = partitions(producer);
     isNew = wasMissing;

@@ -41,8 +41,8 @@ final class BucketRestore {
       names = "--adopt",
       description =
           "Declare that the old cluster is permanently gone, so that retention may"
- + " delete its objects. This also works after the restore. Default: the"
- + " objects are only read.")
+              + " delete its objects. This also works after the restore. Default: the"
+              + " objects are only read.")
   private boolean adopt;
 
   @Option(names = "--execute", description = "Restore from the bucket. Default: only preview.")

@@ -35,13 +35,13 @@ import picocli.CommandLine.Option;
       "Recover a cluster that has permanently lost the majority of its voters.",
       "",
       "Stop a controller that still has its data, and run this command there with"
- + " that node's settings. Without --give-up it changes nothing, and shows this"
- + " node's metadata and what may be lost. If several controllers still have"
- + " their data, use the one with the newest last change: compare the epochs"
- + " first, then the entry numbers.",
+          + " that node's settings. Without --give-up it changes nothing, and shows this"
+          + " node's metadata and what may be lost. If several controllers still have"
+          + " their data, use the one with the newest last change: compare the epochs"
+          + " first, then the entry numbers.",
       "",
       "Afterwards start this node first, then the others. They join its new"
- + " quorum, whatever metadata is on their disks."
+          + " quorum, whatever metadata is on their disks."
     })
 public final class RecoverCommand implements Callable<Integer> {
   private static final int MAX_LISTED_PARTITIONS = 10;
@@ -64,7 +64,7 @@ public final class RecoverCommand implements Callable<Integer> {
       split = ",",
       description =
           "Declare these controllers lost, with any newer metadata records that they"
- + " have, and bootstrap a new quorum. Name all other controllers, such as 2,3.")
+              + " have, and bootstrap a new quorum. Name all other controllers, such as 2,3.")
   private List<Integer> givenUp = List.of();
 
   @Option(names = "--json", description = "Print JSON.")

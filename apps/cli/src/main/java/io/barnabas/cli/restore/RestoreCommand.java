@@ -38,19 +38,19 @@ import picocli.CommandLine.Spec;
       "Mark a node's data directories as restored from a backup, or restore from a bucket.",
       "",
       "Use it when the newer files are lost. Put the backup in place of the data"
- + " directories, run this command with all of them, then start the node. The"
- + " cluster compares the copies of all nodes, and continues with the newest"
- + " records and the newest cluster metadata that any of them has. Without this"
- + " command the cluster may wait for files that are lost, or continue with"
- + " older metadata than one of the nodes has.",
+          + " directories, run this command with all of them, then start the node. The"
+          + " cluster compares the copies of all nodes, and continues with the newest"
+          + " records and the newest cluster metadata that any of them has. Without this"
+          + " command the cluster may wait for files that are lost, or continue with"
+          + " older metadata than one of the nodes has.",
       "",
       "A standalone node has no other copies to compare. It skips the leader"
- + " epochs and producer IDs that it may have issued since the backup, because"
- + " its clients may still use them.",
+          + " epochs and producer IDs that it may have issued since the backup, because"
+          + " its clients may still use them.",
       "",
       "With --from-bucket, a running, empty cluster restores another cluster's"
- + " topics, settings, schemas, ACLs and group offsets from tiered storage. All"
- + " options apply only with --from-bucket."
+          + " topics, settings, schemas, ACLs and group offsets from tiered storage. All"
+          + " options apply only with --from-bucket."
     })
 public final class RestoreCommand extends ClientCommand {
   private static final String IDENTITY = "meta.properties";
@@ -112,7 +112,8 @@ public final class RestoreCommand extends ClientCommand {
       if (isStandalone) {
         printStandaloneNextSteps();
       } else {
-        printClusterNextSteps(wanted.values().stream().anyMatch(marks -> marks.contains(RestoreMark.METADATA)));
+        printClusterNextSteps(
+            wanted.values().stream().anyMatch(marks -> marks.contains(RestoreMark.METADATA)));
       }
 
     } catch (IOException e) {

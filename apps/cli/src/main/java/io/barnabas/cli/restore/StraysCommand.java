@@ -22,13 +22,13 @@ import picocli.CommandLine.Parameters;
       "Recover stray partitions: those on a node's disks that its metadata does not list.",
       "",
       "Use it when the node's quorum/ directory is lost, or when an older release"
- + " has renamed partition directories to ...-stray, even in the data directory"
- + " of an Apache Kafka broker. No record is changed or deleted. If you still"
- + " have the old quorum/, stop the node and put it back first, because it has"
- + " the topics' settings.",
+          + " has renamed partition directories to ...-stray, even in the data directory"
+          + " of an Apache Kafka broker. No record is changed or deleted. If you still"
+          + " have the old quorum/, stop the node and put it back first, because it has"
+          + " the topics' settings.",
       "",
       "In a cluster, a node recovers the replicas that the cluster metadata"
- + " assigns to it. Run the command on all nodes before you start any.",
+          + " assigns to it. Run the command on all nodes before you start any.",
       "",
       "Without --execute it changes nothing, and says what it would do. It can be repeated."
     })

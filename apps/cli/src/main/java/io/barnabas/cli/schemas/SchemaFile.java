@@ -24,7 +24,10 @@ import picocli.CommandLine.Parameters;
 final class SchemaFile {
   private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+):([0-9]{1,9})");
 
-  @Parameters(index = "0", paramLabel = "SUBJECT", description = "The subject, such as orders-value.")
+  @Parameters(
+      index = "0",
+      paramLabel = "SUBJECT",
+      description = "The subject, such as orders-value.")
   private String subject = "";
 
   @Parameters(
@@ -38,7 +41,7 @@ final class SchemaFile {
       paramLabel = "TYPE",
       description =
           "avro, protobuf or json. Default: inferred from the file extension .avsc or"
- + " .proto, else the type of the subject's latest version.")
+              + " .proto, else the type of the subject's latest version.")
   private @Nullable SchemaType type;
 
   @Option(
@@ -46,7 +49,7 @@ final class SchemaFile {
       paramLabel = "NAME=SUBJECT:VERSION",
       description =
           "A schema that this one references. NAME is its Avro type name, Protobuf"
- + " import or $ref. May be repeated.")
+              + " import or $ref. May be repeated.")
   private List<String> references = new ArrayList<>();
 
   String subject() {

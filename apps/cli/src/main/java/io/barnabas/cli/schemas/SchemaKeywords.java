@@ -36,8 +36,9 @@ final class SchemaKeywords {
 
   /**
    * Checks that the text is not some other JSON than a schema.
+   *
    * @throws AdminException if the text is a JSON object with fields, none of which is a schema
-   * keyword
+   *     keyword
    */
   static void rejectNonSchemaJson(String text) {
     Set<String> fields = fieldsOf(text);

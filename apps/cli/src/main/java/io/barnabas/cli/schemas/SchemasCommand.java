@@ -127,7 +127,10 @@ public final class SchemasCommand extends CommandGroup {
     @Parameters(arity = "0..1", paramLabel = "SUBJECT", description = "The subject.")
     private @Nullable String subject;
 
-    @Option(names = "--version", paramLabel = "N", description = "The version to print. Default: the latest.")
+    @Option(
+        names = "--version",
+        paramLabel = "N",
+        description = "The version to print. Default: the latest.")
     private @Nullable Integer version;
 
     @Option(names = "--id", paramLabel = "N", description = "A schema's ID, instead of a subject.")
@@ -172,10 +175,16 @@ public final class SchemasCommand extends CommandGroup {
     @Parameters(paramLabel = "SUBJECT", description = "The subject.")
     private String subject = "";
 
-    @Option(names = "--from", paramLabel = "N", description = "The older version. Default: the version before --to.")
+    @Option(
+        names = "--from",
+        paramLabel = "N",
+        description = "The older version. Default: the version before --to.")
     private @Nullable Integer from;
 
-    @Option(names = "--to", paramLabel = "N", description = "The newer version. Default: the latest version.")
+    @Option(
+        names = "--to",
+        paramLabel = "N",
+        description = "The newer version. Default: the latest version.")
     private @Nullable Integer to;
 
     @Override
@@ -211,7 +220,7 @@ public final class SchemasCommand extends CommandGroup {
       name = "check",
       description =
           "Check whether a schema could be registered as a subject's next version."
- + " The exit code is 1 if not.")
+              + " The exit code is 1 if not.")
   static final class Check extends WithRegistry {
     @Mixin private SchemaFile file = new SchemaFile();
     private boolean isCompatible;
@@ -242,8 +251,10 @@ public final class SchemasCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "register", description = "Register a schema as a subject's next version, unless the subject already"
- + " has it.")
+  @Command(
+      name = "register",
+      description =
+          "Register a schema as a subject's next version, unless the subject already" + " has it.")
   static final class Register extends WithRegistry {
     @Mixin private SchemaFile file = new SchemaFile();
 
@@ -262,8 +273,9 @@ public final class SchemasCommand extends CommandGroup {
 
   @Command(
       name = "compatibility",
-      description = "Show or set the compatibility level of a subject, or the default level if"
- + " no subject is given.")
+      description =
+          "Show or set the compatibility level of a subject, or the default level if"
+              + " no subject is given.")
   static final class Compatibility extends WithRegistry {
     private record Level(Optional<String> subject, String level) {}
 
@@ -294,20 +306,24 @@ public final class SchemasCommand extends CommandGroup {
       name = "delete",
       description =
           "Soft-delete a subject, or one of its versions. Records with its schemas"
- + " can still be decoded until you delete it again with --permanent.")
+              + " can still be decoded until you delete it again with --permanent.")
   static final class Delete extends WithRegistry {
     private record Deletion(String subject, List<Integer> versions, boolean isPermanent) {}
 
     @Parameters(paramLabel = "SUBJECT", description = "The subject.")
     private String subject = "";
 
-    @Option(names = "--version", paramLabel = "N", description = "The version to delete. Default: all versions.")
+    @Option(
+        names = "--version",
+        paramLabel = "N",
+        description = "The version to delete. Default: all versions.")
     private @Nullable Integer version;
 
     @Option(
         names = "--permanent",
-        description = "Permanently remove a soft-deleted subject or version. Its records can then"
- + " no longer be decoded.")
+        description =
+            "Permanently remove a soft-deleted subject or version. Its records can then"
+                + " no longer be decoded.")
     private boolean isPermanent;
 
     @Override

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
     name = "unsupported",
     description = {
       "List the records in _schemas, written by another registry, that the"
- + " built-in registry does not fully support, and the schemas that it cannot"
- + " parse. Check this before you promote or take over the topic.",
+          + " built-in registry does not fully support, and the schemas that it cannot"
+          + " parse. Check this before you promote or take over the topic.",
       "The exit code is 3 if there are any."
     })
 final class UnsupportedCommand extends SchemasCommand.WithRegistry {
@@ -29,8 +29,9 @@ final class UnsupportedCommand extends SchemasCommand.WithRegistry {
   @Option(
       names = "--discard",
       paramLabel = "OFFSET",
-      description = "Delete the skipped record at this offset, or accept that its version is"
- + " only partly supported.")
+      description =
+          "Delete the skipped record at this offset, or accept that its version is"
+              + " only partly supported.")
   private @Nullable Long offset;
 
   @Mixin private Confirmation confirmation = new Confirmation();

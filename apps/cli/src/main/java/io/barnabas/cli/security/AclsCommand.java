@@ -127,7 +127,7 @@ public final class AclsCommand extends CommandGroup {
       name = "grant",
       description = {
         "Create the ACLs that Connect, Streams, MirrorMaker, Schema Registry or a"
- + " console needs.",
+            + " console needs.",
         "Connectors and applications also need ACLs for their topics: see 'acls create'."
       })
   static final class Grant extends ClientCommand {
@@ -221,7 +221,10 @@ public final class AclsCommand extends CommandGroup {
     @Option(names = "--host", paramLabel = "ADDRESS", description = "The user's address.")
     private String host = "127.0.0.1";
 
-    @Parameters(index = "0", paramLabel = "OPERATION", description = "The operation, such as read or write.")
+    @Parameters(
+        index = "0",
+        paramLabel = "OPERATION",
+        description = "The operation, such as read or write.")
     private String operation = "";
 
     private boolean isAllowed;

@@ -21,6 +21,7 @@ final class PasswordFile {
   /**
    * Returns the first line of the stream as the password. It does not wait for the end of the
    * stream, because a pipe may stay open.
+   *
    * @throws AdminException if the encoding is unknown
    */
   static String firstLine(InputStream source) throws IOException {

@@ -98,7 +98,7 @@ public final class UsersCommand extends CommandGroup {
       description = {
         "Delete users, and expire the delegation tokens that they own or requested.",
         "The tokens are found only if you are a super user or have describe-tokens"
- + " on their owner.",
+            + " on their owner.",
         "Open connections stay until they must reauthenticate."
       })
   static final class Delete extends ClientCommand {
@@ -107,8 +107,9 @@ public final class UsersCommand extends CommandGroup {
 
     @Option(
         names = "--force",
-        description = "Allow deleting the user that the nodes authenticate as, the last super"
- + " user, or your own user.")
+        description =
+            "Allow deleting the user that the nodes authenticate as, the last super"
+                + " user, or your own user.")
     private boolean force;
 
     @Override

@@ -13,9 +13,8 @@ import picocli.CommandLine.Option;
     name = "finish",
     description = {
       "Delete Kafka's original files on one node, so that retention can free"
- + " their space. The takeover cannot be undone afterwards.",
-      "The node may be running. Without --execute the command only shows what it"
- + " would delete."
+          + " their space. The takeover cannot be undone afterwards.",
+      "The node may be running. Without --execute the command only shows what it" + " would delete."
     })
 final class FinishCommand extends NodeCommand {
   @Option(names = "--execute", description = "Delete the files. Default: only show them.")

@@ -71,8 +71,9 @@ final class StartCheck {
 
   /**
    * Runs the startup checks while Kafka may still be running and holding its ports.
+   *
    * @param hasZooKeeper whether Kafka uses ZooKeeper, in which case the controller's port is new
-   * and must be free
+   *     and must be free
    */
   static Findings checkWhileKafkaRuns(World world, NodeFile file, boolean hasZooKeeper) {
     // With ZooKeeper, Kafka holds the controller's port only if it is Kafka's control plane

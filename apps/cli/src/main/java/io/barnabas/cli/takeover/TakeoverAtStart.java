@@ -23,6 +23,7 @@ public final class TakeoverAtStart {
   /**
    * Takes over the data directories of a stopped single Kafka node, before this node starts on
    * them.
+   *
    * @throws AdminException with a line for each obstacle
    */
   public static void run(World world, StartSettings given, Optional<Path> zooKeeperData) {

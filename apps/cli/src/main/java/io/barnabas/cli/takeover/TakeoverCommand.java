@@ -29,9 +29,9 @@ import picocli.CommandLine.Option;
       "Take over a Kafka cluster on its own disks: KRaft 3.3 to 4.4, or ZooKeeper 2.8 to 3.9.",
       "",
       "Run check on each node. Stop Kafka. Run plan once, and apply on each node."
- + " Then start Barnabas with the same settings. Kafka's files stay unchanged"
- + " until finish, so undo can restore them. For a single node, 'barnabas start"
- + " --take-over FILE' runs check, plan and apply, and starts the node.",
+          + " Then start Barnabas with the same settings. Kafka's files stay unchanged"
+          + " until finish, so undo can restore them. For a single node, 'barnabas start"
+          + " --take-over FILE' runs check, plan and apply, and starts the node.",
       "",
       "Run each step as the user that owns Kafka's files. Each can be repeated."
     },
@@ -76,9 +76,9 @@ public final class TakeoverCommand extends CommandGroup {
       name = "check",
       description = {
         "Show what would prevent a takeover of one node, how many bytes must be"
- + " rewritten, and the expected downtime.",
+            + " rewritten, and the expected downtime.",
         "It changes nothing, and Kafka may be running. The exit code is 1 if there"
- + " is an obstacle."
+            + " is an obstacle."
       })
   static final class Check extends NodeCommand {
     @Mixin private SourceOptions options = new SourceOptions();
@@ -86,7 +86,8 @@ public final class TakeoverCommand extends CommandGroup {
     @Override
     boolean run(World world, NodeFile node, Output out) throws IOException {
       Takeover.Sources sources = options.sources();
-      Findings atStart = StartCheck.checkWhileKafkaRuns(world, node, !sources.zooKeepers().isEmpty());
+      Findings atStart =
+          StartCheck.checkWhileKafkaRuns(world, node, !sources.zooKeepers().isEmpty());
       Outcome outcome = new Takeover(world, node, atStart).check(sources);
       String pause = Amounts.duration(outcome.node().map(Outcome.Work::pauseMs).orElse(0L));
       OutcomeText.show(
@@ -169,7 +170,7 @@ public final class TakeoverCommand extends CommandGroup {
         names = "--accept-missing",
         description =
             "Continue although replicas on this node are missing or corrupt. Records"
- + " that no other broker has are lost.")
+                + " that no other broker has are lost.")
     private boolean acceptsMissing;
 
     @Override

@@ -12,14 +12,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "undo",
     description = {
-      "Restore the data directories of one stopped node to their state before the"
- + " takeover.",
+      "Restore the data directories of one stopped node to their state before the" + " takeover.",
       "It deletes everything written to them since the takeover. If the node has"
- + " run, it lists the new records and changes nothing, unless --accept-loss is"
- + " given. Undo all nodes before you start Kafka."
+          + " run, it lists the new records and changes nothing, unless --accept-loss is"
+          + " given. Undo all nodes before you start Kafka."
     })
 final class UndoCommand extends NodeCommand {
-  @Option(names = "--accept-loss", description = "Accept the loss of all records and changes since the takeover.")
+  @Option(
+      names = "--accept-loss",
+      description = "Accept the loss of all records and changes since the takeover.")
   private boolean acceptsLoss;
 
   @Override

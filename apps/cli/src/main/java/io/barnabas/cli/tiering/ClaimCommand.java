@@ -23,9 +23,9 @@ import picocli.CommandLine.Option;
     description = {
       "Claim ownership of the bucket after a restore from older disks.",
       "A cluster stops writing and deleting in the bucket if another cluster,"
- + " started from copies of the same disks, has used it more recently. Claim"
- + " the bucket only if that cluster is permanently gone, or if this cluster"
- + " has its own copy of the bucket."
+          + " started from copies of the same disks, has used it more recently. Claim"
+          + " the bucket only if that cluster is permanently gone, or if this cluster"
+          + " has its own copy of the bucket."
     })
 final class ClaimCommand extends ClientCommand.WithReports {
   private static final int POLL_MS = 500;

@@ -29,13 +29,16 @@ import picocli.CommandLine.Parameters;
     name = "relist",
     description = {
       "Scan the bucket, and restore the entries of remote segments that"
- + " __remote_segments has lost.",
+          + " __remote_segments has lost.",
       "It deletes nothing, and may be repeated. Recently deleted records may return."
     })
 final class RelistCommand extends ClientCommand.WithReports {
   private static final int POLL_MS = 500;
 
-  @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "The topic. Default: all tiered topics.")
+  @Parameters(
+      paramLabel = "TOPIC",
+      arity = "0..1",
+      description = "The topic. Default: all tiered topics.")
   private Optional<String> topic = Optional.empty();
 
   @Option(

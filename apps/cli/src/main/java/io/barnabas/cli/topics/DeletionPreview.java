@@ -20,10 +20,11 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Describes what deleting some topics would lose, for the confirmation prompt.
+ *
  * @param losses sentences about the topics that exist
  * @param existing the topics that the cluster had at the time of the preview
  * @param ids the IDs of the previewed topics, so that a re-created topic of the same name is not
- * deleted instead
+ *     deleted instead
  */
 record DeletionPreview(List<String> losses, Set<String> existing, Map<String, Uuid> ids) {
   static DeletionPreview of(Admin admin, Reports reports, List<String> names) {

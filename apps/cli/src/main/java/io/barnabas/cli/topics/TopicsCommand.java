@@ -312,8 +312,8 @@ public final class TopicsCommand extends CommandGroup {
         paramLabel = "WHERE",
         description = {
           "The first record to keep in each partition: an offset, -N to keep the last"
- + " N offsets, a time such as 2026-11-21T13:00:00Z, a duration such as 7d to"
- + " keep the records newer than that, or end to keep none."
+              + " N offsets, a time such as 2026-11-21T13:00:00Z, a duration such as 7d to"
+              + " keep the records newer than that, or end to keep none."
         })
     private String before = "";
 

@@ -71,7 +71,8 @@ final class TopicsConfig extends CommandGroup {
       try (Admin admin = cluster.admin()) {
         if (RetentionPreview.affectsRetention(set, unset) && confirmation.isNeeded(out)) {
           try (Reports reports = cluster.reports()) {
-            confirmation.ask(out, new RetentionPreview(admin, reports).previewTopicChange(topic, set, unset));
+            confirmation.ask(
+                out, new RetentionPreview(admin, reports).previewTopicChange(topic, set, unset));
           }
         }
         ResourceSettings.ofTopic(topic).alter(admin, set, unset);
@@ -96,9 +97,7 @@ final class TopicsConfig extends CommandGroup {
     }
   }
 
-  @Command(
-      name = "unset",
-      description = "Remove a topic's overrides, so that the defaults apply.")
+  @Command(name = "unset", description = "Remove a topic's overrides, so that the defaults apply.")
   static final class Unset extends Change {
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME", description = "The settings.")
     private List<String> names = new ArrayList<>();

@@ -37,7 +37,7 @@ public final class TransactionsCommand extends CommandGroup {
       name = "list",
       description = {
         "List the open transactions, oldest first, with the partitions whose last"
- + " stable offset they hold back.",
+            + " stable offset they hold back.",
         "In these partitions, read_committed consumers wait until the transaction ends."
       })
   static final class Show extends ClientCommand.WithAdmin {
@@ -73,8 +73,9 @@ public final class TransactionsCommand extends CommandGroup {
 
   @Command(
       name = "describe",
-      description = "Show transactions with their producers, their partitions, and how many"
- + " records they block.")
+      description =
+          "Show transactions with their producers, their partitions, and how many"
+              + " records they block.")
   static final class Describe extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "TRANSACTION", arity = "1..*", description = "The transactional ids.")
     private List<String> ids = List.of();

@@ -91,10 +91,10 @@ class LinesTest {
   void linesThatWereWrittenAreNamedAsRanges() {
     Acknowledgements done = new Acknowledgements("written");
     assertThat(done.describeWrittenLines()).isEqualTo("No line was written.");
-    done.acknowledged(1, 0, 0);
+    done.recordAcknowledged(1, 0, 0);
     assertThat(done.describeWrittenLines()).isEqualTo("Of the input, line 1 was written.");
     for (long line : new long[] {5, 3, 2, 9, 8, 11}) {
-      done.acknowledged(line, 0, line);
+      done.recordAcknowledged(line, 0, line);
     }
     done.recordFailure(4, 0, new RecordTooLargeException("too large"));
     assertThat(done.describeWrittenLines())

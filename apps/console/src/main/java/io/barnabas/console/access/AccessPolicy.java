@@ -5,8 +5,9 @@ import java.util.Set;
 
 /**
  * The operator's settings for access to the web console.
+ *
  * @param hostNames the accepted host names in lower case; IP addresses and localhost need not be
- * among them
+ *     among them
  * @param anonymousKinds what other machines may do if the cluster has no authentication
  * @param hasTls whether the HTTP listener has TLS
  * @param allowsPlaintextSignIn whether other machines may send credentials without TLS

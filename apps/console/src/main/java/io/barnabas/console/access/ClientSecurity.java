@@ -71,8 +71,9 @@ final class ClientSecurity {
   /**
    * Returns TLS client settings that trust the listener's own certificate chain and its trust
    * store, or the JDK's if it has none.
+   *
    * @param isOwnSocket whether the clients connect only to this node, at an address that is not in
-   * its certificate. They then trust only the node's own certificate
+   *     its certificate. They then trust only the node's own certificate
    */
   static Map<String, String> tls(TlsEngines listener, boolean isOwnSocket) {
     try {

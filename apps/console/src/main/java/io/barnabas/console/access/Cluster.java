@@ -23,6 +23,7 @@ public interface Cluster {
 
   /**
    * Returns the broker address and the settings for the Kafka clients of one request.
+   *
    * @param login the signed-in user; empty only if the cluster has no authentication
    */
   Route route(Optional<Login> login, Peer peer);

@@ -36,6 +36,7 @@ public final class NodeCluster implements Cluster {
 
   /**
    * Creates the view of the cluster for a node that may still be starting.
+   *
    * @param onlyListener the value of {@code console.listener.name} in upper case, if it is set
    */
   public NodeCluster(NodeSettings settings, NodeWatch watch, Optional<String> onlyListener) {

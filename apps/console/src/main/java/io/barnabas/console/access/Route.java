@@ -12,6 +12,7 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * The address and settings with which the Kafka clients of one console user and browser reach the
  * cluster.
+ *
  * @param broker the broker to contact first
  * @param settings the client settings, including the user's secrets
  */

@@ -84,7 +84,8 @@ final class AclEndpoints {
             (caller, input) ->
                 input
                     .change()
-                    .effect(caller.admin(), subject(caller), ClientEndpoints.busiestClients(caller))),
+                    .effect(
+                        caller.admin(), subject(caller), ClientEndpoints.busiestClients(caller))),
         Endpoint.post(
             "/acls",
             "Creates ACLs, then deletes exactly the given ones. A change after which the caller"

@@ -113,7 +113,8 @@ final class ChangeEndpoints {
             ConfirmedTrim.class,
             ConfirmedTrim.class,
             (caller, in) -> {
-              TopicTrim.confirm(caller.adminWithLongTimeouts(), in.topic(), in.id(), in.partitions());
+              TopicTrim.confirm(
+                  caller.adminWithLongTimeouts(), in.topic(), in.id(), in.partitions());
               return in;
             }));
   }

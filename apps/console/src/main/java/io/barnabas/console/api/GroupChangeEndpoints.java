@@ -55,7 +55,8 @@ final class GroupChangeEndpoints {
             WantedRedrive.class,
             QueueRedrive.class,
             (caller, in) ->
-                QueueRedrive.plan(redriveResources(caller), in.group(), in.compacted(), in.trusted())),
+                QueueRedrive.plan(
+                    redriveResources(caller), in.group(), in.compacted(), in.trusted())),
         Endpoint.transfer(
             "/redrives",
             "Sends back the dead letters in the ranges of a preview. Repeat the request with the"

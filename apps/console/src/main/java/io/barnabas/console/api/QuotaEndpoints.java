@@ -81,7 +81,8 @@ final class QuotaEndpoints {
             QuotaChange.class,
             QuotaEffect.class,
             (caller, input) ->
-                QuotaEffect.of(caller.admin(), input.alteration(), ClientEndpoints.busiestClients(caller))),
+                QuotaEffect.of(
+                    caller.admin(), input.alteration(), ClientEndpoints.busiestClients(caller))),
         Endpoint.put(
             "/quotas",
             "Sets and removes quotas of one entity, all or nothing. A part without a name is the"

@@ -35,6 +35,7 @@ final class SchemaEndpoints {
 
   /**
    * The result of checking a candidate schema for compatibility.
+   *
    * @param changes the differences from the subject's latest version
    */
   record TrialResult(@Json.Inline Subjects.Verdict verdict, List<SchemaDiff.Line> changes) {}

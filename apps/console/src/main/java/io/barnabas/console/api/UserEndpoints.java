@@ -46,7 +46,10 @@ final class UserEndpoints {
             UserEffect.class,
             (caller, input) ->
                 UserEffect.of(
-                    caller.admin(), readProtectedUsers(caller), ClientEndpoints.busiestClients(caller), input.user())),
+                    caller.admin(),
+                    readProtectedUsers(caller),
+                    ClientEndpoints.busiestClients(caller),
+                    input.user())),
         Endpoint.put(
             "/users",
             "Creates a user, or replaces its password. That of the nodes' own user needs force.",

@@ -91,6 +91,7 @@ public record Endpoint<I extends Record, R extends Record>(
   public interface Lines<R> {
     /**
      * Sends one line of the export, and blocks while the HTTP client is not reading.
+     *
      * @throws IOException if the client has disconnected
      */
     void write(R line) throws IOException;

@@ -29,6 +29,7 @@ final class BeanRegistry {
 
   /**
    * Creates an empty registry.
+   *
    * @param heap limits the memory of the MBeans, where clients determine their number
    */
   BeanRegistry(MBeanServer server, Optional<HeapAllowance> heap) {

@@ -26,6 +26,7 @@ final class TopicBeans {
 
   /**
    * Creates the source of topic and partition MBeans, without registering any.
+   *
    * @param ofNode the node's metrics, of which some also exist by topic
    */
   TopicBeans(NodeParts parts, List<NodeMetric> ofNode, Clock clock) {

@@ -32,7 +32,8 @@ final class BalancerMetrics {
     }
   }
 
-  private static void writeBalancerState(BalancerImage balancer, MetricText text) throws IOException {
+  private static void writeBalancerState(BalancerImage balancer, MetricText text)
+      throws IOException {
     gauge(text, "running_moves", "Moves that have begun.", balancer.running().size());
     gauge(text, "queued_moves", "Moves that wait for their turn.", balancer.queued().size());
     gauge(text, "paused", "1 while the balancer is paused.", balancer.isPaused() ? 1 : 0);

@@ -58,6 +58,7 @@ public final class ClientMetrics implements ClientMetricsReceiver {
 
   /**
    * Creates an empty store of client metrics.
+   *
    * @param maxBytes the most bytes that all clients' metrics together may add to the metrics page
    */
   ClientMetrics(Clock clock, int maxBytes) {

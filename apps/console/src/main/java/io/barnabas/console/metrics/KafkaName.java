@@ -5,6 +5,7 @@ import java.util.Locale;
 /**
  * The name of an Apache Kafka metric, in the parts of its MBean name: {@code
  * kafka.server:type=…,name=…}.
+ *
  * @param domain such as {@code server}
  * @param type such as {@code ReplicaManager}
  * @param name such as {@code IsrShrinksPerSec}

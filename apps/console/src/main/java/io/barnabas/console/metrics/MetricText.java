@@ -36,7 +36,8 @@ final class MetricText {
   }
 
   /** Writes a complete metric that has one sample without labels. */
-  void writeSingleSample(String metric, MetricType type, String meaning, double value) throws IOException {
+  void writeSingleSample(String metric, MetricType type, String meaning, double value)
+      throws IOException {
     begin(metric, type, meaning);
     sample(Labels.NONE, value);
   }

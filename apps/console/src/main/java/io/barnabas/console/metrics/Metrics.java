@@ -53,6 +53,7 @@ public final class Metrics {
 
   /**
    * Creates the metrics page without reading any values yet.
+   *
    * @param clients the metrics that clients have pushed
    */
   public Metrics(World world, NodeSettings settings, NodeWatch watch, ClientMetrics clients) {
@@ -163,12 +164,14 @@ public final class Metrics {
     } finally {
       lock.unlock();
     }
-    writeDiskIoBytes(text, "read", "Bytes that the process has read from disks.", files.diskReadBytes());
-    writeDiskIoBytes(text, "write", "Bytes that the process has written to disks.", files.diskWriteBytes());
+    writeDiskIoBytes(
+        text, "read", "Bytes that the process has read from disks.", files.diskReadBytes());
+    writeDiskIoBytes(
+        text, "write", "Bytes that the process has written to disks.", files.diskWriteBytes());
   }
 
-  private static void writeDiskIoBytes(MetricText text, String way, String meaning, OptionalLong bytes)
-      throws IOException {
+  private static void writeDiskIoBytes(
+      MetricText text, String way, String meaning, OptionalLong bytes) throws IOException {
     if (bytes.isPresent()) {
       text.writeSingleSample(
           "kafka_server_kafkaserver_linux_disk_" + way + "_bytes",
@@ -178,7 +181,8 @@ public final class Metrics {
     }
   }
 
-  private static void writeFetcherMetrics(FetcherStats following, MetricText text) throws IOException {
+  private static void writeFetcherMetrics(FetcherStats following, MetricText text)
+      throws IOException {
     writeFetcherGauge(
         "maxlag",
         "Most records that a follower here lacked after its last fetch.",
@@ -243,7 +247,8 @@ public final class Metrics {
     long of(Path directory) throws IOException;
   }
 
-  private static void writeDiskSizes(NodeParts parts, MetricText text, DiskSize size) throws IOException {
+  private static void writeDiskSizes(NodeParts parts, MetricText text, DiskSize size)
+      throws IOException {
     for (LogDirectory each : parts.directories().all()) {
       long bytes;
       try {
@@ -264,7 +269,8 @@ public final class Metrics {
    * Writes the cluster-wide metrics that only the active controller reports: kafka_exporter's
    * brokers and topics, and the offline partitions.
    */
-  private static void writeClusterMetrics(ClusterCounts cluster, MetricText text) throws IOException {
+  private static void writeClusterMetrics(ClusterCounts cluster, MetricText text)
+      throws IOException {
     text.writeSingleSample(
         "kafka_brokers", MetricType.GAUGE, "Brokers of the cluster.", cluster.brokers().size());
     text.begin("kafka_broker_info", MetricType.GAUGE, "1 for each broker, with its first address.");
@@ -313,7 +319,8 @@ public final class Metrics {
     return Labels.of("task", outcomes.task().name());
   }
 
-  private void writeRecentBrokerFailures(ClusterHistory history, MetricText text) throws IOException {
+  private void writeRecentBrokerFailures(ClusterHistory history, MetricText text)
+      throws IOException {
     long sinceMs = world.clock().wallTimeMillis() - Flapping.WINDOW_MS;
     Map<Integer, List<ClusterEvent>> recent =
         history

@@ -109,7 +109,8 @@ public final class NodeMetrics {
         TrafficCounters.Kind.FAILED_READS);
   }
 
-  private void addTrafficMetrics(String name, String eventType, String meaning, TrafficCounters.Kind kind) {
+  private void addTrafficMetrics(
+      String name, String eventType, String meaning, TrafficCounters.Kind kind) {
     TrafficCounters traffic = parts.replicas().traffic();
     all.add(
         NodeMetric.counter(

@@ -92,8 +92,10 @@ final class ProcessMetrics {
 
   private static void writeMemoryMetrics(MetricText text) throws IOException {
     writeMemoryMetrics(text, "used", "The memory in use, by area.", MemoryUsage::getUsed);
-    writeMemoryMetrics(text, "committed", "The memory that the JVM has, by area.", MemoryUsage::getCommitted);
-    writeMemoryMetrics(text, "max", "The most memory that the JVM takes, by area.", MemoryUsage::getMax);
+    writeMemoryMetrics(
+        text, "committed", "The memory that the JVM has, by area.", MemoryUsage::getCommitted);
+    writeMemoryMetrics(
+        text, "max", "The most memory that the JVM takes, by area.", MemoryUsage::getMax);
   }
 
   private static void writeMemoryMetrics(
@@ -124,7 +126,8 @@ final class ProcessMetrics {
     writeHeapShareMetrics(text, HeapAllowance::refusals);
   }
 
-  private void writeHeapShareMetrics(MetricText text, ToLongFunction<HeapAllowance> value) throws IOException {
+  private void writeHeapShareMetrics(MetricText text, ToLongFunction<HeapAllowance> value)
+      throws IOException {
     for (HeapAllowance each : heap.all()) {
       text.sample(Labels.of("share", each.share().label()), value.applyAsLong(each));
     }

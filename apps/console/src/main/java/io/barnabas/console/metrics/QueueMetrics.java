@@ -124,7 +124,10 @@ final class QueueMetrics {
   static void write(QueueStats stats, MetricText text) throws IOException {
     for (NodeMetric each : sessions(stats)) {
       text.writeSingleSample(
-          each.name().prometheusName(), MetricType.GAUGE, each.meaning(), each.value().getAsDouble());
+          each.name().prometheusName(),
+          MetricType.GAUGE,
+          each.meaning(),
+          each.value().getAsDouble());
     }
     writeAcknowledgements(stats, ACKNOWLEDGEMENTS.prometheusName(), "ackType", text);
     writeAcknowledgements(stats, ACKNOWLEDGEMENTS.monitoringStacksName(), "acktype", text);

@@ -55,7 +55,8 @@ public final class QuorumMetrics {
     text.sample(Labels.of("current_state", state(status)), 1);
     for (Value each : gauges(status)) {
       for (String prefix : List.of(PREFIX, PREFIX_IN_STACKS)) {
-        text.writeSingleSample(prefix + each.inPrometheus(), MetricType.GAUGE, each.meaning(), each.value());
+        text.writeSingleSample(
+            prefix + each.inPrometheus(), MetricType.GAUGE, each.meaning(), each.value());
       }
     }
     text.writeSingleSample(

@@ -31,7 +31,8 @@ final class QuotaMetrics {
 
   static void write(Clock clock, NodeParts parts, MetricText text) throws IOException {
     List<Usage> usages = parts.quotas().usages();
-    writeQuotaRate(QuotaKind.PRODUCE, "Bytes that clients write or read in a second.", usages, text);
+    writeQuotaRate(
+        QuotaKind.PRODUCE, "Bytes that clients write or read in a second.", usages, text);
     writeQuotaRate(
         QuotaKind.REQUEST,
         "Time that this node works for clients, in percent of a thread.",
@@ -47,7 +48,8 @@ final class QuotaMetrics {
       text.sample(labels(each), each.averagePauseMs());
     }
     for (QuotaKind kind : List.of(QuotaKind.PRODUCE, QuotaKind.FETCH, QuotaKind.REQUEST)) {
-      writeForMonitoringStacks(kind, usages.stream().filter(each -> each.kind() == kind).toList(), text);
+      writeForMonitoringStacks(
+          kind, usages.stream().filter(each -> each.kind() == kind).toList(), text);
     }
     writeConnectionRates(clock.nanoTime(), parts.clients(), text);
   }
@@ -70,8 +72,8 @@ final class QuotaMetrics {
     }
   }
 
-  private static void writeQuotaRate(QuotaKind kind, String meaning, List<Usage> usages, MetricText text)
-      throws IOException {
+  private static void writeQuotaRate(
+      QuotaKind kind, String meaning, List<Usage> usages, MetricText text) throws IOException {
     text.begin(QUOTA + kind.rateName(), MetricType.GAUGE, meaning);
     for (Usage each : usages) {
       if (each.kind().rateName().equals(kind.rateName())) {

@@ -72,7 +72,10 @@ final class RecentTimes {
   private Period of(Durations durations) {
     Period present = new Period(durations.buckets(), durations.totalNanos());
     Period before =
-        recent.computeIfAbsent(durations, _ -> new WindowBaseline<>(clock)).recordAndGetBaseline(present).value();
+        recent
+            .computeIfAbsent(durations, _ -> new WindowBaseline<>(clock))
+            .recordAndGetBaseline(present)
+            .value();
     return before.equals(present) ? present : present.without(before);
   }
 

@@ -79,7 +79,8 @@ final class RequestMetrics {
     writeCountsByApi(text, "request-errors", "error");
   }
 
-  private void writeCountsByApi(MetricText text, String counter, String secondLabel) throws IOException {
+  private void writeCountsByApi(MetricText text, String counter, String secondLabel)
+      throws IOException {
     for (Map.Entry<Counters.Name, Long> each : counters.countsOf(counter).entrySet()) {
       var labels = each.getKey().labels();
       text.sample(

@@ -74,7 +74,8 @@ final class TieringMetrics {
   static void write(TieringStats stats, MetricText text) throws IOException {
     for (NodeMetric each : counters(stats)) {
       for (String name : each.namesInPrometheus()) {
-        text.writeSingleSample(name, MetricType.COUNTER, each.meaning(), each.value().getAsDouble());
+        text.writeSingleSample(
+            name, MetricType.COUNTER, each.meaning(), each.value().getAsDouble());
       }
     }
     List<TieredPartition> partitions = stats.partitions();

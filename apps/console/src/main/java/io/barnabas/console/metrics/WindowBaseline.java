@@ -21,6 +21,7 @@ final class WindowBaseline<V> {
 
   /**
    * Creates a baseline without readings.
+   *
    * @param clock supplies monotonic time in nanoseconds
    */
   WindowBaseline(LongSupplier clock) {

@@ -32,7 +32,8 @@ final class WorkTimes {
     RecentTimes.Period elections = recent.of("quorum-election");
     String leaderless = "Milliseconds in which this node knew no leader of the quorum.";
     writeAverageAndMax(QuorumMetrics.PREFIX + "election_latency", leaderless, elections, text);
-    writeAverageAndMax(QuorumMetrics.PREFIX_IN_STACKS + "election_latency", leaderless, elections, text);
+    writeAverageAndMax(
+        QuorumMetrics.PREFIX_IN_STACKS + "election_latency", leaderless, elections, text);
     double commitMs = recent.of("metadata-commit").maxMs();
     for (String prefix : List.of(QuorumMetrics.PREFIX, QuorumMetrics.PREFIX_IN_STACKS)) {
       text.writeSingleSample(
@@ -45,7 +46,8 @@ final class WorkTimes {
     writePartitionLoadTimes("group", Topic.GROUP_METADATA_TOPIC_NAME, text);
   }
 
-  private void writePartitionLoadTimes(String coordinator, String topic, MetricText text) throws IOException {
+  private void writePartitionLoadTimes(String coordinator, String topic, MetricText text)
+      throws IOException {
     writeAverageAndMax(
         "kafka_server_" + coordinator + "_coordinator_metrics_partition_load_time",
         "Milliseconds in which the coordinator loaded a partition.",

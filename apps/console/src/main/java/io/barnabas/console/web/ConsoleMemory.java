@@ -31,6 +31,7 @@ final class ConsoleMemory {
   /**
    * Waits until the given number of bytes is free in the console's heap share, and holds them while
    * the task runs.
+   *
    * @throws ApiException if they do not become free in time
    */
   void run(long bytes, Workers.Task task) throws IOException {

@@ -13,6 +13,7 @@ final class LargeViews {
   /**
    * Returns the failure, replaced by an error that suggests a command if a broker refused to send a
    * response because it was too large.
+   *
    * @param path the endpoint's declared path
    */
   static RuntimeException explain(String path, RuntimeException failure) {

@@ -67,6 +67,7 @@ final class Schemas {
 
   /**
    * Creates a generator of schemas for one use.
+   *
    * @param components receives the schemas of records, by name
    */
   Schemas(Use use, Map<String, Object> components) {

@@ -41,6 +41,7 @@ record SessionEndpoints(Cluster cluster, Visit visit) {
 
   /**
    * The sign-in state and the permissions of a connection, which the browser page requests first.
+   *
    * @param node empty under {@code dev}
    * @param version empty unless the connection may read the cluster's state
    * @param methods how a user can sign in on this connection

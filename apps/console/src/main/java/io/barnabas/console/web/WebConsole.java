@@ -72,6 +72,7 @@ public final class WebConsole implements AutoCloseable {
 
   /**
    * Creates the console, without connecting to the cluster yet.
+   *
    * @param more endpoints besides those that every console has
    */
   public WebConsole(World world, Cluster cluster, AccessPolicy policy, List<Endpoint<?, ?>> more) {
@@ -130,7 +131,8 @@ public final class WebConsole implements AutoCloseable {
       call.readShortBody();
       Workers.Task task = () -> call(call, visit, MAX_BODY_BYTES);
       long bytes = heapBytes(match.endpoint());
-      if (!workers(match.endpoint()).run(visit.fairShareKey(), reply, () -> memory.run(bytes, task))) {
+      if (!workers(match.endpoint())
+          .run(visit.fairShareKey(), reply, () -> memory.run(bytes, task))) {
         throw new ApiException(Code.UNAVAILABLE, "The console is busy. Try again.");
       }
     }

@@ -65,7 +65,8 @@ final class GroupCommands {
     long lag = view.lag() + view.recordsWithoutCommit();
     if (lag > 0) {
       throw new NotYetException(
-          "The lag of the group %s is %s: %s.".formatted(group, lag, describeLaggingPartitions(view)));
+          "The lag of the group %s is %s: %s."
+              .formatted(group, lag, describeLaggingPartitions(view)));
     }
   }
 
