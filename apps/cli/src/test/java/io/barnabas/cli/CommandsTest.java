@@ -56,7 +56,7 @@ class CommandsTest {
   }
 
   @Test
-  void argumentsThatCannotBeAreWrongUsage() {
+  void invalidArgumentsAreUsageErrors() {
     assertThat(Commands.run("consume", "t", "--from", "nowhere")).isEqualTo(2);
     assertThat(err())
         .contains("'nowhere' is not a position in a log", "See barnabas consume --help.");
@@ -81,7 +81,7 @@ class CommandsTest {
   }
 
   @Test
-  void moreNodesThanThereCanBeAreWrongUsage() {
+  void anInvalidNodeCountIsAUsageError() {
     for (String nodes : List.of("0", "6")) {
       assertThat(Commands.run("--help", "dev", "--nodes", nodes)).isEqualTo(2);
       assertThat(err()).isEqualTo("There can be 1 to 5 nodes.\nSee barnabas dev --help.");
@@ -109,14 +109,14 @@ class CommandsTest {
         "consume --topic x, 'barnabas consume TOPIC'",
         "topics list --bootstrap-servers x:1, '--bootstrap' or '--bootstrap-server'",
       })
-  void whatWasPerhapsMeantIsNamed(String arguments, String meant) {
+  void similarCommandsAreSuggested(String arguments, String meant) {
     assertThat(Commands.run(arguments.split(" ", -1))).isEqualTo(2);
     assertThat(err()).startsWith("Unknown ").contains("\nDid you mean " + meant + "?\n");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"stop", "version", "topics erase"})
-  void nothingIsNamedWhereNothingIsNear(String arguments) {
+  void noCommandIsSuggestedIfNoneIsSimilar(String arguments) {
     assertThat(Commands.run(arguments.split(" ", -1))).isEqualTo(2);
     assertThat(err()).startsWith("Unknown argument: ").doesNotContain("mean");
   }

@@ -102,7 +102,7 @@ class ImageScriptsTest {
   }
 
   @Test
-  void namesAndValuesAreWhatTheySay() throws Exception {
+  void variableNamesAreTranslatedToSettingNames() throws Exception {
     assertThat(
             configure(
                 Map.of(
@@ -313,7 +313,7 @@ class ImageScriptsTest {
   }
 
   @Test
-  void aNodeThatNobodyCanJoinNeedsNoQuorum() throws Exception {
+  void aNodeThatNoOtherCanJoinNeedsNoQuorum() throws Exception {
     String data = root.resolve("data").toString();
     assertThat(voters("1@localhost:9094", data)).isEqualTo("no line");
     assertThat(voters("1@kafka1:9094", data)).isEqualTo("1@kafka1:9094");

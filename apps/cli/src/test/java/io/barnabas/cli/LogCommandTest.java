@@ -247,7 +247,7 @@ class LogCommandTest {
   }
 
   @Test
-  void whatIsSoundIsSaidToBeSo() {
+  void verifyReportsIntactFiles() {
     assertThat(run(0, "verify", directory))
         .singleElement()
         .asString()
@@ -297,7 +297,7 @@ class LogCommandTest {
   }
 
   @Test
-  void whatCannotBeReadIsOneSentence() throws IOException {
+  void anUnreadablePathGetsAOneSentenceError() throws IOException {
     Path missing = directory.resolve("gone.log");
     assertThat(refused(1, "dump", missing)).isEqualTo("There is no file %s.".formatted(missing));
     Path other = Files.writeString(directory.resolve("words.txt"), "no log");

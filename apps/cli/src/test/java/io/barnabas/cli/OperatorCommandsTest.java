@@ -90,7 +90,7 @@ class OperatorCommandsTest {
   }
 
   @Test
-  void aNodesValueGoesBeforeTheClustersAndThatBeforeTheFiles() {
+  void nodeValuesOverrideClusterValuesWhichOverrideTheFile() {
     assertThat(retention()).contains("\"value\":\"1000000\",\"from\":\"file\"");
     assertThat(admin.output("cluster config set log.retention.ms=1d"))
         .isEqualTo("Set log.retention.ms for the cluster.\n");

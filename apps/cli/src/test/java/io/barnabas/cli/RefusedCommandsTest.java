@@ -45,7 +45,7 @@ class RefusedCommandsTest {
   }
 
   @Test
-  void theRightAndTheTestFollowTheError() {
+  void anAclErrorNamesTheOperationAndTheTestCommand() {
     assertThat(refusal("topics delete orders"))
         .contains(
             """

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StartArgumentsTest {
   @Test
-  void theUsualForms() {
+  void theCommonFormsAreParsed() {
     assertThat(StartArguments.parse("start"))
         .contains(new StartArguments(Optional.empty(), Map.of()));
     assertThat(
@@ -21,7 +21,7 @@ class StartArgumentsTest {
   }
 
   @Test
-  void kafkasForm() {
+  void theFormOfKafkaServerStartIsParsed() {
     assertThat(StartArguments.parse("start", "f", "--override", "a=b"))
         .contains(new StartArguments(Optional.of(Path.of("f")), Map.of("a", "b")));
   }

@@ -116,7 +116,7 @@ class DevLayoutTest {
   }
 
   @Test
-  void portsThatCannotBeAreRefused() {
+  void invalidPortsAreRefused() {
     assertThatThrownBy(() -> DevLayout.open(directory, NONE, OptionalInt.of(65_531)))
         .isInstanceOf(InvalidArgumentException.class)
         .hasMessage("The option --port must leave 9 ports below 65536.");

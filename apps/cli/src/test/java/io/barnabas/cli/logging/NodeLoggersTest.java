@@ -11,7 +11,7 @@ class NodeLoggersTest {
   private final NodeLoggers loggers = new NodeLoggers(Map.of("root", "WARN", "a.b", "ERROR"));
 
   @Test
-  void aLoggerHasTheLevelOfTheNearestAboveIt() {
+  void aLoggerInheritsTheLevelOfItsNearestAncestor() {
     assertThat(loggers.getLogger("x").isWarnEnabled()).isTrue();
     assertThat(loggers.getLogger("x").isInfoEnabled()).isFalse();
     assertThat(loggers.getLogger("a.b.C").isWarnEnabled()).isFalse();
@@ -20,7 +20,7 @@ class NodeLoggersTest {
   }
 
   @Test
-  void levelsChangeForLoggersThatAreThereAndThatWillBe() {
+  void levelChangesApplyToExistingAndFutureLoggers() {
     Logger before = loggers.getLogger("a.b.C");
     loggers.change("a", Optional.of("TRACE"));
     assertThat(before.isWarnEnabled()).as("nearer than a").isFalse();

@@ -50,7 +50,7 @@ class PropertiesFileTest {
   }
 
   @Test
-  void editorsSaveInManyWays() throws IOException {
+  void commonEncodingsAndLineEndsAreRead() throws IOException {
     String text = "broker.rack=Köln\n";
     Entry expected = new Entry(1, "broker.rack", "Köln");
     assertThat(PropertiesFile.entries(file(text, StandardCharsets.UTF_8))).contains(expected);

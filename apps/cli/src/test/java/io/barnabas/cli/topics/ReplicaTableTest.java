@@ -52,7 +52,7 @@ class ReplicaTableTest {
   }
 
   @Test
-  void whoIsAskedLaterThanTheLeaderHasNoNegativeLagAndWithoutLeaderNobodyHasOne() {
+  void lagIsNeverNegativeAndIsUnknownWithoutALeader() {
     TopicPartitionInfo led =
         new TopicPartitionInfo(0, ONE, List.of(ONE, TWO), List.of(ONE, TWO), List.of(), List.of());
     assertThat(ReplicaView.of(led, Map.of(1, progress(1, 5), 2, progress(1, 6))))

@@ -42,7 +42,7 @@ class MeterTest {
   }
 
   @Test
-  void newerGrowthCountsMore() {
+  void movingRatesWeighRecentGrowthMore() {
     afterGrowth(
         50,
         TimeUnit.SECONDS,

@@ -158,7 +158,7 @@ class ClientMetricsTest {
   }
 
   @Test
-  void whatClientsTakeIsBounded() throws IOException {
+  void theMemoryOfClientMetricsIsBounded() throws IOException {
     Metric[] many =
         IntStream.range(0, ClientMetrics.MAX_SAMPLES + 1)
             .mapToObj(i -> gauge("a", i, attribute("l", i + "x".repeat(256))))

@@ -103,7 +103,7 @@ class FairnessTest {
   }
 
   @Test
-  void anUnfinishedShortBodyTakesNoPlaceAtAll() {
+  void anUnfinishedShortBodyOccupiesNoWorker() {
     run(() -> {
       hold(20, unfinished(100));
       assertThat(status(greedy, "/change")).isEqualTo(200);
