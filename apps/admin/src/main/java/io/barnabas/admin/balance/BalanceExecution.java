@@ -91,6 +91,36 @@ final class BalanceExecution {
   void move(Round plan, BiPredicate<TopicPartition, PartitionReassignment> concerns, int atOnce) {
     List<Throttle.Copying> underWay =
         plan.underWay().entrySet().stream().map(e -> copying(e.getKey(), e.getValue())).toList();
+    List<Move> left;
+    try {
+      left = awaitAndMove(plan, underWay, concerns, atOnce);
+      removeThrottle(underWay);
+    } catch (RuntimeException e) {
+      removeThrottleUnlessMoving(plan, underWay);
+      throw e;
+    }
+    if (!incomplete.isEmpty()) {
+      throw new AdminException(
+          ("The move of %s was cancelled or replaced, or a new replica has left the ISR."
+                  + " To go on, run the command again.")
+              .formatted(incomplete.keySet().iterator().next()));
+    } else if (!unknown.isEmpty()) {
+      throw new AdminException(
+          "%s was not found: its topic may have been deleted. To go on, run the command again."
+              .formatted(unknown.getFirst()));
+    } else if (!left.isEmpty()) {
+      throw new AdminException(
+          "%s has no leader, so it was not moved. Start its brokers, and run the command again."
+              .formatted(left.getFirst().id()));
+    }
+  }
+
+  /** Returns the moves that were left out because their partitions have no leader. */
+  private List<Move> awaitAndMove(
+      Round plan,
+      List<Throttle.Copying> underWay,
+      BiPredicate<TopicPartition, PartitionReassignment> concerns,
+      int atOnce) {
     plan.underWay().forEach((id, reassignment) -> incomplete.put(id, targetReplicas(reassignment)));
     throttle.add(underWay);
     awaitReassignments(underWay, underWay.size());
@@ -108,21 +138,37 @@ final class BalanceExecution {
         left = moveThoseWithLeaders(left, atOnce);
       }
     }
-    removeThrottle(underWay);
-    if (!incomplete.isEmpty()) {
-      throw new AdminException(
-          ("The move of %s was cancelled or replaced, or a new replica has left the ISR."
-                  + " To go on, run the command again.")
-              .formatted(incomplete.keySet().iterator().next()));
-    } else if (!unknown.isEmpty()) {
-      throw new AdminException(
-          "%s was not found: its topic may have been deleted. To go on, run the command again."
-              .formatted(unknown.getFirst()));
-    } else if (!left.isEmpty()) {
-      throw new AdminException(
-          "%s has no leader, so it was not moved. Start its brokers, and run the command again."
-              .formatted(left.getFirst().id()));
+    return left;
+  }
+
+  /**
+   * Cleans up after a failed request. Moves that still run keep their limit. The request itself may
+   * have begun some, so only the controller knows them all.
+   */
+  private void removeThrottleUnlessMoving(Round plan, List<Throttle.Copying> underWay) {
+    if (throttle.brokers().isEmpty()) {
+      return;
     }
+    Set<TopicPartition> ids = new HashSet<>(plan.underWay().keySet());
+    plan.moves().forEach(move -> ids.add(move.id()));
+    String reason = "Moves are still under way.";
+    try {
+      if (cluster.ongoingReassignments(ids).isEmpty()) {
+        removeThrottle(underWay);
+        return;
+      }
+    } catch (RuntimeException e) {
+      reason = ErrorMessages.of(e);
+    }
+    progress.accept(
+        ("The throttle may still be set. %s When all moves have ended, run"
+                + " 'barnabas cluster config unset %s --node NODE' for each of these nodes: %s.")
+            .formatted(
+                reason,
+                String.join(" ", Throttle.RATES),
+                throttle.brokers().stream()
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(", "))));
   }
 
   private void removeThrottle(List<Throttle.Copying> underWay) {
@@ -264,7 +310,7 @@ final class BalanceExecution {
     try {
       nodes.retainAll(cluster.unfencedBrokers());
     } catch (RetriableException e) {
-      // Throwing here would leave the replication throttle in place.
+      // The moves go on, so a failed progress report must not end the wait for them.
       progress.accept("The progress is unknown: the brokers could not be listed.");
       return;
     }

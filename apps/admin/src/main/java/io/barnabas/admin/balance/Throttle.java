@@ -82,6 +82,11 @@ final class Throttle {
     alter(changes);
   }
 
+  /** Returns the brokers that may have a rate which this throttle is to remove. */
+  List<Integer> brokers() {
+    return List.copyOf(brokers);
+  }
+
   private List<Integer> unfenced(Collection<Integer> ids) {
     return ids.isEmpty()
         ? List.of()

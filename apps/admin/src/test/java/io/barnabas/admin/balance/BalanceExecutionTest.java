@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -40,6 +41,8 @@ class BalanceExecutionTest {
     private final Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();
     private final Map<String, String> settings = new TreeMap<>();
     private final List<String> asked = new ArrayList<>();
+    private final Set<TopicPartition> refused = new HashSet<>();
+    private boolean listingTimesOut;
     private int looks = 1;
     private int paused;
     private boolean brokersTimeOutWhileMoving;
@@ -76,6 +79,9 @@ class BalanceExecutionTest {
       targets.forEach(
           (id, to) -> moving.put(id, new PartitionReassignment(to, List.of(), List.of())));
       paused = 0;
+      if (moving.keySet().removeAll(refused)) {
+        throw new InvalidReplicaAssignmentException("refused");
+      }
     }
 
     private static Map<String, List<Integer>> named(Map<TopicPartition, List<Integer>> targets) {
@@ -86,6 +92,9 @@ class BalanceExecutionTest {
 
     @Override
     public Map<TopicPartition, PartitionReassignment> ongoingReassignments(Set<TopicPartition> of) {
+      if (listingTimesOut) {
+        throw new TimeoutException("no response");
+      }
       Map<TopicPartition, PartitionReassignment> some = new HashMap<>(moving);
       some.keySet().retainAll(of);
       return some;
@@ -267,6 +276,40 @@ class BalanceExecutionTest {
     assertThat(told).noneMatch(line -> line.contains("is reassigned"));
     assertThat(cluster.asked).singleElement().asString().startsWith("move {t-0=[2]}");
     assertThat(cluster.settings).isEmpty();
+  }
+
+  @Test
+  void aRefusedMoveLeavesNoThrottle() {
+    cluster.refused.add(P1);
+    assertThatThrownBy(() -> run(1_000, 1, Map.of(), toSecond(P0), toSecond(P1)))
+        .isInstanceOf(InvalidReplicaAssignmentException.class);
+    assertThat(cluster.settings).isEmpty();
+  }
+
+  @Test
+  void theAcceptedPartOfARefusedBatchKeepsItsThrottle() {
+    cluster.refused.add(P1);
+    assertThatThrownBy(() -> run(1_000, 2, Map.of(), toSecond(P0), toSecond(P1)))
+        .isInstanceOf(InvalidReplicaAssignmentException.class);
+    assertThrottleIsKeptAndReported();
+  }
+
+  @Test
+  void movesWhoseStateIsUnknownKeepTheirThrottle() {
+    cluster.listingTimesOut = true;
+    assertThatThrownBy(() -> run(1_000, 1, Map.of(), toSecond(P0)))
+        .isInstanceOf(TimeoutException.class);
+    assertThrottleIsKeptAndReported();
+  }
+
+  private void assertThrottleIsKeptAndReported() {
+    assertThat(cluster.settings)
+        .containsKeys(
+            "1/leader.replication.throttled.rate", "2/follower.replication.throttled.rate");
+    assertThat(told)
+        .singleElement()
+        .asString()
+        .contains("barnabas cluster config unset leader.replication.throttled.rate", "1, 2");
   }
 
   @Test
