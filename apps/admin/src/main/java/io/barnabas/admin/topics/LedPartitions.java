@@ -19,6 +19,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
@@ -108,8 +109,10 @@ public final class LedPartitions {
     for (TopicPartition id : led) {
       try {
         offsets.put(id, Blocking.await(responses.partitionResult(id)).offset());
+      } catch (AuthorizationException e) {
+        throw e;
       } catch (ApiException e) {
-        // The partition has lost its leader meanwhile, so its offset stays unknown.
+        // The leader has gone or is broken, which must not hide the offsets of other partitions.
       }
     }
     return offsets;
