@@ -145,10 +145,15 @@ public final class PodStop {
 
   /**
    * Returns whether the node's Kubernetes Service was deleted: its name does not resolve although
-   * DNS works. The second lookup rules out that DNS was down during the first.
+   * DNS works. The second lookup rules out that DNS was down during the first. The pause before it
+   * exceeds the second for which the image's JVM caches a failed lookup.
    */
   private boolean isRemoved() {
-    return !resolves(pod.serviceHost()) && resolves(pod.apiHost()) && !resolves(pod.serviceHost());
+    if (resolves(pod.serviceHost()) || !resolves(pod.apiHost())) {
+      return false;
+    }
+    world.threads().sleep(PAUSE.toNanos());
+    return !resolves(pod.serviceHost()) && resolves(pod.apiHost());
   }
 
   private boolean resolves(String host) {

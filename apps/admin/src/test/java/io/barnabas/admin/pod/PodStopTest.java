@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.cluster.StopCheck;
 import io.barnabas.admin.pod.PodStop.Decision;
+import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
 import io.barnabas.world.Network;
@@ -43,6 +44,7 @@ class PodStopTest {
   private final List<String> log = new ArrayList<>();
   private Supplier<List<String>> obstacles = List::of;
   private String httpStatus = "200";
+  private PodStop.Resolver resolver = this::resolve;
 
   private interface Handler {
     void handle(Connection connection) throws IOException;
@@ -157,6 +159,24 @@ class PodStopTest {
   }
 
   @Test
+  void aFailedLookupThatTheJvmHasCachedIsNoDeletedService() {
+    obstacles = () -> List.of("It is needed.");
+    startPods();
+    Clock clock = pods.getFirst().clock();
+    long cachedUntilNanos = world.call(clock::nanoTime) + nanos(1);
+    resolver =
+        host -> {
+          if (host.equals("service") && clock.nanoTime() < cachedUntilNanos) {
+            throw new UnknownHostException(host);
+          }
+          return resolve(host);
+        };
+    delete(0);
+    pass(60);
+    assertThat(decisions).isEmpty();
+  }
+
+  @Test
   void aNodeStopsUncheckedOnlyIfItStaysUnready() {
     obstacles = () -> List.of("It is needed.");
     httpStatus = "503";
@@ -213,7 +233,7 @@ class PodStopTest {
             "pods",
             "service",
             "api");
-    PodStop stop = new PodStop(machine, pod, this::resolve, () -> check(id), log::add);
+    PodStop stop = new PodStop(machine, pod, resolver, () -> check(id), log::add);
     Duration limit = Duration.ofSeconds(LIMIT_SECONDS);
     machine.threads().startPlatform("hook", () -> decisions.put(id, stop.await(limit)));
   }
