@@ -30,7 +30,7 @@ resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
 
-# Each new volume. Volumes outlive their pods and the release. For a change, see "Enlarge the volumes" in docs/operating/kubernetes.md.
+# Each new volume. Volumes outlive their pods and the release. For a change, see "Enlarge the volumes" in docs/operating/kubernetes-changes.md.
 storage:
   size: 20Gi
   # Empty means the default StorageClass.

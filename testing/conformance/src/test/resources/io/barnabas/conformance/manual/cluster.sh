@@ -38,10 +38,10 @@ run <<symptoms: events --only>>
 shows 'Broker 1 is (un)?fenced'
 
 run <<upgrade: ready-to-stop>>
-run <<cluster: cluster status>> <<balancer: maintenance 2 on>> './barnabas cluster maintenance 2 off'
+run <<cluster: cluster status>> <<balancer: maintenance 2 on>> <<balancer: maintenance 2 off>>
 serve broker "./barnabas start -o node.id=4 -o process.roles=broker -o $(grep voters demo/node-1.properties)"
 run <<balancer: balance --execute>>
-launch removal <<cluster: remove-broker>>
+launch removal <<membership: remove-broker>>
 prints '[Ss]top'
 stop broker
 run "wait ${pids[removal]}"

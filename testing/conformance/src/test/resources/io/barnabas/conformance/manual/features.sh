@@ -27,9 +27,12 @@ run <<schemas: protection.enable...>>
 
 run <<tiering: topics create events>>
 await grep -rq local.retention.ms store
+run <<tiering: topics create trial...>>
+await eval './barnabas explain topic trial | grep "offsets 0 to 999 in the store"'
+run <<tiering: explain topic trial>>
 stop node
 serve node "./barnabas start -o log.dirs=empty $store"
-run <<tiering: # lists the clusters...>> './barnabas topics list'
+run <<tiering-restore: # lists the clusters>> <<tiering-restore: --adopt --execute>> './barnabas topics list'
 shows '^events '
-run <<tiering: # shows when the other...>> <<tiering: tiering relist>>
+run <<tiering-restore: # shows when the other...>> <<tiering-restore: tiering relist>>
 stop node

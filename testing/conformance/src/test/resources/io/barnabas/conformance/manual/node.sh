@@ -24,7 +24,9 @@ run <<queues: topics create jobs...>> <<queues: --share --max 1...>>
 shows '^resize 2.png$'
 run <<queues: groups describe>>
 shows '^jobs +0 +0 +0 +1 +1 '
-run <<queues: groups redrive>> <<streams: groups config set>> <<monitoring: client-metrics>>
+run <<queues: groups redrive>> <<streams: groups config set>> <<logs-and-jmx: client-metrics>>
+run <<monitoring: 9404/metrics>> <<monitoring: 9404/in-sync>>
+shows 'has caught up'
 run <<install: cluster config set>> <<background-tasks: cluster tasks>> <<upgrade: features upgrade>>
 
 # This node has no hanging transaction, and its level cannot be lowered.
@@ -37,7 +39,7 @@ mkdir config
 cp ../../../../../packaging/barnabas.properties config
 run <<upgrade: config check>>
 briefly '^ready ' <<install: ./barnabas start>> <<install: --config config/>> <<install: advertised.listeners>> \
-  <<heap: -Xmx4g>> <<monitoring: jmxremote>> <<symptoms: =debug>>
+  <<heap: -Xmx4g>> <<logs-and-jmx: jmxremote>> <<symptoms: =debug>>
 
 launch dev <<testing: dev --nodes 1>>
 prints '"bootstrapServers":"127.0.0.1:9092","console":"http://127.0.0.1:9095/"'

@@ -8,14 +8,14 @@ done
 for last in "${outputs[@]}"; do
   prints '^ready '
 done
-run <<security: cat > admin.properties...>> <<security: topics create orders...>>
+run <<security: cat > admin.properties...>> <<security: cluster status>> <<security: topics create orders...>>
 run <<security: sed 's/username>> <<security: chmod 600 alice>> <<security: echo hello>>
 exits 1 <<security: topics delete orders>>
 await grep -q 'User:alice .* may not DELETE' "${outputs[@]}"
 
 export BARNABAS_CLIENT_CONFIG=admin.properties
-run <<security: mirror-source...>> <<security: mirror-target...>> <<security: --token-owner>>
-run <<security: quotas set --user>> <<security: quotas set --ip>>
+run <<acls: --user alice>> <<acls: mirror-source...>> <<acls: mirror-target...>> <<delegation-tokens: --token-owner>>
+run <<quotas: quotas set --user>> <<quotas: quotas set --ip>>
 
 printf '%s\n' <<security: bootstrap.servers=localhost...>> >kcat.properties
 run './barnabas consume orders --client-config kcat.properties'

@@ -13,8 +13,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What an operator does to a release, as docs/operating/kubernetes.md says. Each method checks that
- * its change has had its effect. The admin client only looks.
+ * What an operator does to a release, as the pages on Kubernetes say. Each method checks that its
+ * change has had its effect. The admin client only looks.
  */
 record Changes(Release release, Certificates certificates, Admin admin, Report report) {
   static final int BOOTSTRAP_PORT = 30_010;

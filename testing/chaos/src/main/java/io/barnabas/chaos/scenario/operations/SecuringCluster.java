@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Three nodes that begin open, and what an operator does to them in docs/operating/security.md,
- * "Secure a running cluster". For one thread.
+ * Three nodes that begin open, and what an operator does to them in
+ * docs/operating/secure-running-cluster.md, "Secure a running cluster". For one thread.
  */
 final class SecuringCluster implements AutoCloseable {
   static final int NODES = 3;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     name = "securing",
     header = "An open cluster gets TLS, authentication and ACLs under load.",
     description = {
-      "Takes three open nodes through the steps of docs/operating/security.md to TLS,"
+      "Takes three open nodes through docs/operating/secure-running-cluster.md to TLS,"
           + " authentication and ACLs, one node at a time, while clients write and read. Checks"
           + " that no acknowledged record or commit is lost, that no client waits for long, and"
           + " that no way in stays open."
