@@ -17,22 +17,23 @@ run <<kafka: config check>> <<takeover: takeover check>>
 
 export BARNABAS_BOOTSTRAP=127.0.0.1:19092
 serve node './barnabas start -o listeners=PLAINTEXT://127.0.0.1:19092'
-run <<kafka: mirror check>> <<kafka: mirror create>>
-briefly 'Lag: 0' <<kafka: --watch>>
-run <<kafka: mirror verify>> <<kafka: promote old>> <<kafka: promote old --execute>>
-run './barnabas mirror delete old' './barnabas topics delete orders' <<mirroring: mirror create>>
+run <<mirroring: mirror check>> <<mirroring: mirror create>>
+briefly 'Lag: 0' <<mirroring: --watch>>
+run <<mirroring: mirror verify>> <<mirroring: promote old>> <<mirroring: promote old --execute>>
+run <<mirroring: mirror delete>> './barnabas topics delete orders' <<mirror-failover: mirror create>>
 await eval './barnabas consume orders | grep one'
-run <<mirroring: mirror status>>
-stop node
+run <<mirror-failover: mirror status>>
 stop kafka
+run <<mirror-failover: old --force>> <<mirror-failover: --force --execute>>
+stop node
 unset BARNABAS_BOOTSTRAP
 
 serve node <<takeover: start --take-over>>
 stop node
-exits 1 <<takeover: takeover undo>>
+exits 1 <<takeover-finish: undo server.properties>>
 shows 'add --accept-loss'
-run <<takeover: takeover undo>>' --accept-loss' './barnabas takeover plan server.properties' <<takeover: takeover apply>>
+run <<takeover-finish: --accept-loss>> './barnabas takeover plan server.properties' <<takeover: takeover apply>>
 serve node <<takeover: ./barnabas start server.properties>>
-run <<takeover: finish server.properties>> <<takeover: finish server.properties --execute>> './barnabas consume orders'
+run <<takeover-finish: finish server.properties>> <<takeover-finish: finish server.properties --execute>> './barnabas consume orders'
 shows '^one$'
 stop node
