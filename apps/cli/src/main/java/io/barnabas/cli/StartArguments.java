@@ -20,9 +20,6 @@ record StartArguments(
     Map<String, String> settings,
     boolean takesOver,
     Optional<Path> zooKeeperData) {
-  StartArguments(Optional<Path> file, Map<String, String> settings) {
-    this(file, settings, false, Optional.empty());
-  }
 
   /**
    * Parses the common forms of {@code barnabas start} without picocli. Returns empty for anything

@@ -13,17 +13,21 @@ class StartArgumentsTest {
   @Test
   void theCommonFormsAreParsed() {
     assertThat(StartArguments.parse("start"))
-        .contains(new StartArguments(Optional.empty(), Map.of()));
+        .contains(new StartArguments(Optional.empty(), Map.of(), false, Optional.empty()));
     assertThat(
             StartArguments.parse(
                 "start", "-o", "a=b=c", "--config", "f", "--setting", "d=", "-o", "a=e"))
-        .contains(new StartArguments(Optional.of(Path.of("f")), Map.of("a", "e", "d", "")));
+        .contains(
+            new StartArguments(
+                Optional.of(Path.of("f")), Map.of("a", "e", "d", ""), false, Optional.empty()));
   }
 
   @Test
   void theFormOfKafkaServerStartIsParsed() {
     assertThat(StartArguments.parse("start", "f", "--override", "a=b"))
-        .contains(new StartArguments(Optional.of(Path.of("f")), Map.of("a", "b")));
+        .contains(
+            new StartArguments(
+                Optional.of(Path.of("f")), Map.of("a", "b"), false, Optional.empty()));
   }
 
   /** These are for the command line library to explain. */

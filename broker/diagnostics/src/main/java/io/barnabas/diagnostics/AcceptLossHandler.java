@@ -1,5 +1,6 @@
 package io.barnabas.diagnostics;
 
+import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Operation;
 import io.barnabas.api.OperationAcl;
 import io.barnabas.api.audit.Auditor;
@@ -58,7 +59,7 @@ record AcceptLossHandler(Supplier<ClusterImage> images, LogDirectories directori
     var response =
         new AcceptLossRequest.Response(
             chosen.stream().map(it -> it.partition().partition()).distinct().sorted().toList(),
-            SetAsideReports.losses(chosen, ReportAcls.mayDescribeCluster(call.access())));
+            SetAsideReports.losses(chosen, AccessChecks.showsCluster(call.access())));
     return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> response);
   }

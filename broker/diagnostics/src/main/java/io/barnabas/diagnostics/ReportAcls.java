@@ -1,6 +1,5 @@
 package io.barnabas.diagnostics;
 
-import io.barnabas.api.AccessChecks;
 import io.barnabas.net.Access;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -14,9 +13,5 @@ final class ReportAcls {
     if (!access.allows(operation, ResourceType.TOPIC, topic)) {
       throw new TopicAuthorizationException("This needs %s on the topic.".formatted(operation));
     }
-  }
-
-  static boolean mayDescribeCluster(Access access) {
-    return AccessChecks.showsCluster(access);
   }
 }

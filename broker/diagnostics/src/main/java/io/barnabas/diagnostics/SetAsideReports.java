@@ -35,7 +35,7 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
             .filter(each -> isSelected(each, query, access))
             .sorted(Comparator.comparingLong(Damaged::timeMs).reversed())
             .toList();
-    boolean showsFiles = ReportAcls.mayDescribeCluster(access);
+    boolean showsFiles = AccessChecks.showsCluster(access);
     return new SetAsideReport(
         selected.size(),
         selected.stream().mapToLong(Damaged::bytes).sum(),

@@ -175,7 +175,7 @@ record TopicReports(
       }
     }
     // The texts of errors may name files and other nodes' addresses.
-    boolean showsErrors = ReportAcls.mayDescribeCluster(call.access());
+    boolean showsErrors = AccessChecks.showsCluster(call.access());
     UnaryOperator<String> reason =
         text ->
             showsErrors

@@ -173,7 +173,8 @@ class GroupMemoryTest {
                         .setCommittedMetadata("\u0100".repeat(700))));
     OffsetCommitRequestData request =
         new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
-    return outcome(groups, group, new GroupCommand.Commit(request, 9, Optional.empty()));
+    return outcome(
+        groups, group, new GroupCommand.Commit(request, 9, Optional.empty(), Optional.empty()));
   }
 
   private static Errors outcome(Groups groups, String group, GroupCommand command) {

@@ -18,7 +18,7 @@ class MirrorChangesTest {
   @Test
   void theAuditAndTheRecordsTextHaveNoCredentials() {
     Map<String, String> settings = Map.of("password", "secret");
-    Mirror mirror = new Mirror("m", new MirrorSource("n1:9092", settings), ".*");
+    Mirror mirror = new Mirror("m", new MirrorSource("n1:9092", settings), ".*", 0, true, false);
     var update =
         new MirrorRequest.Update(
             "m", Optional.empty(), Optional.of(settings), Optional.empty(), Optional.empty());

@@ -32,19 +32,6 @@ public record RecordsFeature(
     ProduceChecks checks)
     implements Feature {
 
-  /**
-   * Creates the feature without additional checks of produced records, such as schema validation.
-   */
-  public RecordsFeature(
-      World world,
-      Supplier<ClusterImage> images,
-      Replicas replicas,
-      Quotas quotas,
-      TransactionVerifier verifier,
-      FetchLimits limits) {
-    this(world, images, replicas, quotas, verifier, limits, ProduceChecks.NONE);
-  }
-
   @Override
   public List<Route<?>> routes() {
     return List.of(

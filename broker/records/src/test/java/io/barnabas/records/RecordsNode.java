@@ -1,5 +1,6 @@
 package io.barnabas.records;
 
+import io.barnabas.api.ProduceChecks;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.verification.TransactionVerifier;
@@ -22,7 +23,8 @@ public final class RecordsNode {
                   node.replicas,
                   new Quotas(node.world.clock(), node::image),
                   new TransactionVerifier(node.world, node.coordinator),
-                  new FetchLimits(1 << 20, sessionSlots, "PLAINTEXT"::equals, true)));
+                  new FetchLimits(1 << 20, sessionSlots, "PLAINTEXT"::equals, true),
+                  ProduceChecks.NONE));
           body.run(node);
         });
   }

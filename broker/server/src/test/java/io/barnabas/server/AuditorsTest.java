@@ -2,6 +2,7 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.ProduceChecks;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.audit.Auditor;
@@ -89,7 +90,8 @@ class AuditorsTest {
                   node.replicas(),
                   node.quotas(),
                   verifier,
-                  FetchLimits.of(node.settings().atStart(), Set.of())),
+                  FetchLimits.of(node.settings().atStart(), Set.of()),
+                  ProduceChecks.NONE),
               new TopicsFeature(
                   node.world().randomness(),
                   node.settings(),

@@ -37,7 +37,7 @@ class ReleasedFieldsTest {
     List<MirrorRequest> all =
         List.of(
             new MirrorRequest.Create(
-                new Mirror("m", new MirrorSource("s:1", Map.of("k", "v")), "t")),
+                new Mirror("m", new MirrorSource("s:1", Map.of("k", "v")), "t", 0, true, false)),
             new MirrorRequest.Update(
                 "m",
                 Optional.of("s:2"),

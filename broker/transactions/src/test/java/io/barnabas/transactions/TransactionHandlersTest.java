@@ -6,6 +6,7 @@ import static io.barnabas.api.simulated.Wire.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.api.ProduceChecks;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.DataNode;
@@ -98,7 +99,8 @@ class TransactionHandlersTest {
                   node.replicas,
                   new Quotas(node.world.clock(), node::image),
                   new TransactionVerifier(node.world, node.coordinator),
-                  new FetchLimits(1 << 20, 10, "PLAINTEXT"::equals, true)));
+                  new FetchLimits(1 << 20, 10, "PLAINTEXT"::equals, true),
+                  ProduceChecks.NONE));
           body.run(node);
         });
   }

@@ -234,12 +234,6 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case MIRROR -> "a mirror needed a new leader epoch";
       case QUORUM_ELECTION ->
           "the voters lost node " + node + " as their leader, and held an election";
-      default -> remainingCauseInWords(broker);
-    };
-  }
-
-  private String remainingCauseInWords(String broker) {
-    return switch (type) {
       case MAINTENANCE -> broker + " is in maintenance";
       case MAINTENANCE_ENDED -> "the maintenance of " + broker + " ended";
       case BROKER_LOST -> broker + " was away for longer than balancer.heal.after.ms";
@@ -273,7 +267,6 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
               .formatted(node);
       case PIN_RESTORED -> "the brokers that an operator had chosen were back";
       case STALL_ENDED -> "nothing holds it up any more";
-      default -> throw new IllegalStateException("No words for " + type);
     };
   }
 

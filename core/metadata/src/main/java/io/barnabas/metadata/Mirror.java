@@ -16,11 +16,6 @@ public record Mirror(
     boolean isPaused) {
   public static final String ALL_TOPICS = ".*";
 
-  /** Creates an unpaused mirror without a rate limit, which also copies ACLs and quotas. */
-  public Mirror(String name, MirrorSource source, String topics) {
-    this(name, source, topics, 0, true, false);
-  }
-
   public Mirror paused(boolean pauses) {
     return new Mirror(name, source, topics, bytesPerSecond, copiesAccess, pauses);
   }

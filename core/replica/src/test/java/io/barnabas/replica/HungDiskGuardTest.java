@@ -12,6 +12,7 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -51,7 +52,12 @@ class HungDiskGuardTest {
           try (LogDirectory directory =
                   LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
               Replicas replicas =
-                  new Replicas(world, LogDirectories.of(directory), SELF, Map.of())) {
+                  new Replicas(
+                      world,
+                      LogDirectories.of(directory),
+                      SELF,
+                      _ -> Map.of(),
+                      ReplicaLinks.none())) {
             replicas.reconcile(image()).join();
             body.run(replicas);
           }

@@ -8,6 +8,7 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -46,7 +47,12 @@ class MayLeadSoonTest {
           try (LogDirectory directory =
                   LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
               Replicas replicas =
-                  new Replicas(world, LogDirectories.of(directory), SELF, Map.of())) {
+                  new Replicas(
+                      world,
+                      LogDirectories.of(directory),
+                      SELF,
+                      _ -> Map.of(),
+                      ReplicaLinks.none())) {
             replicas.reconcile(image(led(OTHER, 0, List.of(SELF, OTHER)))).join();
             Replica replica = replicas.require(new TopicPartition("t", 0));
             assertThat(replica.mayLeadSoon()).isTrue();

@@ -11,6 +11,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
@@ -65,7 +66,9 @@ class ReplicasFaultTest {
   private void withReplicas(Body body) throws Exception {
     try (LogDirectory directory =
             LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
-        Replicas replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of())) {
+        Replicas replicas =
+            new Replicas(
+                world, LogDirectories.of(directory), 1, _ -> Map.of(), ReplicaLinks.none())) {
       body.run(directory, replicas);
     }
   }
@@ -119,7 +122,7 @@ class ReplicasFaultTest {
         assertThatThrownBy(() -> bad.recordBrokerEpoch(1))
             .isInstanceOf(KafkaStorageException.class);
         LogDirectories both = new LogDirectories(Map.of(FIRST, good, SECOND, bad), List.of());
-        try (Replicas replicas = new Replicas(world, both, 1, Map.of())) {
+        try (Replicas replicas = new Replicas(world, both, 1, _ -> Map.of(), ReplicaLinks.none())) {
           sleepSeconds(10);
           assertThat(names()).contains("t-0");
           replicas.reconcile(topic(FIRST, 1)).join();
@@ -231,7 +234,11 @@ class ReplicasFaultTest {
               LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
           Replicas replicas =
               new Replicas(
-                  world, LogDirectories.of(directory), 1, Map.of("flush.messages", "1000"))) {
+                  world,
+                  LogDirectories.of(directory),
+                  1,
+                  _ -> Map.of("flush.messages", "1000"),
+                  ReplicaLinks.none())) {
         ClusterImage image = Samples.topic(topic(FIRST, 1), "__consumer_offsets", SECOND, 1);
         replicas.reconcile(image).join();
         TopicPartition offsets = new TopicPartition("__consumer_offsets", 0);

@@ -7,6 +7,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
@@ -33,7 +34,9 @@ class StraySearchTest {
   private void start(Body body) throws Exception {
     try (LogDirectory directory =
             LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-        Replicas replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of())) {
+        Replicas replicas =
+            new Replicas(
+                world, LogDirectories.of(directory), 1, _ -> Map.of(), ReplicaLinks.none())) {
       body.run(directory, replicas);
     }
   }

@@ -22,6 +22,7 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.NodeSettings;
@@ -165,7 +166,8 @@ class TransactionalOffsetsTest {
       NodeSettings settings =
           NodeCatalog.SETTINGS.parse(Map.of("log.dirs", data.toString(), "node.id", "1"));
       directory = LogDirectory.open(world, data, LogDirectoryOptions.defaults());
-      replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of());
+      replicas =
+          new Replicas(world, LogDirectories.of(directory), 1, _ -> Map.of(), ReplicaLinks.none());
       groups = GroupCoordination.of(world, settings, replicas, Optional.empty());
       topic = Objects.requireNonNull(topics.get(TOPIC));
       Uuid offsets = Objects.requireNonNull(topics.get(OFFSETS));

@@ -2,7 +2,6 @@ package io.barnabas.admin.cluster;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
-import io.barnabas.admin.client.Brokers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -31,10 +30,6 @@ public record LogDirView(
     OptionalLong totalBytes,
     OptionalLong usableBytes,
     Map<String, Long> bytesByTopic) {
-  /** The directories of all unfenced brokers, by node and path. */
-  public static List<LogDirView> list(Admin admin) {
-    return of(Brokers.logDirs(admin));
-  }
 
   /** Returns the data directories of the given brokers, sorted by node and path. */
   public static List<LogDirView> list(Admin admin, Collection<Integer> brokers) {

@@ -78,8 +78,8 @@ final class BatchPrinter {
                 Amounts.count(batch.count(), "record"),
                 batch.sizeBytes(),
                 batch.leaderEpoch(),
-                time(batch.baseTimestampMs()),
-                time(batch.maxTimestampMs())));
+                Amounts.time(batch.baseTimestampMs()),
+                Amounts.time(batch.maxTimestampMs())));
     text.append(batch.isLogAppendTime() ? " (log append time), " : ", ");
     text.append(batch.compression().name);
     if (batch.producerId() >= 0) {
@@ -90,12 +90,10 @@ final class BatchPrinter {
     }
     text.append(batch.isTransactional() ? ", transactional" : "");
     text.append(batch.isControl() ? ", control" : "");
-    batch.deleteHorizonMs().ifPresent(ms -> text.append(", delete horizon ").append(time(ms)));
+    batch
+        .deleteHorizonMs()
+        .ifPresent(ms -> text.append(", delete horizon ").append(Amounts.time(ms)));
     return text.toString();
-  }
-
-  private static String time(long millis) {
-    return Amounts.time(millis);
   }
 
   private record BatchLine(
@@ -154,7 +152,7 @@ final class BatchPrinter {
               : InternalRecord.of(file, record)
                   .map(InternalRecords::text)
                   .orElseGet(() -> content(record));
-      out.line("  %s %s %s".formatted(record.offset(), time(record.timestamp()), content));
+      out.line("  %s %s %s".formatted(record.offset(), Amounts.time(record.timestamp()), content));
     }
     countLineAndCheckOutput();
   }

@@ -5,6 +5,7 @@ import io.barnabas.log.batch.Origin;
 import io.barnabas.log.settings.LogConfig;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -43,7 +44,8 @@ public class ValidationBenchmark {
             new TopicPartition("bench", 0),
             LogConfig.of(Map.of()),
             Origin.CLIENT,
-            BenchLog.TIMESTAMP_MS);
+            BenchLog.TIMESTAMP_MS,
+            Optional.empty());
   }
 
   /** Checks a batch. */

@@ -85,7 +85,7 @@ class TelemetryHandlersTest {
                           set("metrics", metrics)))),
               false,
               Map.of(),
-              new BrokerSettings(new ConfigDef(), Set.of()),
+              new BrokerSettings(new ConfigDef(), Set.of(), (_, value) -> value),
               GroupBounds.DEFAULTS);
       assertThat(node.controller().submit(command).join())
           .extracting(ResourceResult::error)

@@ -79,7 +79,7 @@ final class RandomCommands {
                   some(i -> change()),
                   oneIn(5),
                   Map.of(),
-                  new BrokerSettings(new ConfigDef(), Set.of()),
+                  new BrokerSettings(new ConfigDef(), Set.of(), (_, value) -> value),
                   GroupBounds.DEFAULTS);
           case 6 -> new AllocateProducerIds(below(5), epochOf(image));
           default ->

@@ -76,14 +76,6 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   private final List<Membership<?, ?, ?>> memberships;
 
   /**
-   * Creates a state machine without share groups and without a total budget for group histories.
-   */
-  public GroupMachine(
-      GroupLimits limits, ConsumerLimits consumerLimits, StreamsLimits streamsLimits) {
-    this(limits, consumerLimits, streamsLimits, Optional.empty(), Long.MAX_VALUE);
-  }
-
-  /**
    * Creates a state machine with an optional further group type and a heap budget for group
    * histories.
    *

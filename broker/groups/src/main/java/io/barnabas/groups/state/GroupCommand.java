@@ -120,10 +120,6 @@ public sealed interface GroupCommand {
       Optional<OpenTransaction> transaction,
       Optional<Client> outsider)
       implements GroupCommand {
-    public Commit(
-        OffsetCommitRequestData request, int version, Optional<OpenTransaction> transaction) {
-      this(request, version, transaction, Optional.empty());
-    }
 
     /**
      * Returns whether the commit has a member ID, instance ID or generation. That is false for

@@ -197,7 +197,9 @@ class ConsumerRecordsTest {
         new GroupMachine(
             new GroupLimits(6_000, 60_000, 0, 3, 10, 1_000, 1_000),
             MachineDriver.CONSUMERS,
-            MachineDriver.STREAMS);
+            MachineDriver.STREAMS,
+            Optional.empty(),
+            Long.MAX_VALUE);
     for (List<CoordinatorRecord> order : List.of(records, records.reversed())) {
       GroupsState state = machine.initial();
       for (CoordinatorRecord record : order) {

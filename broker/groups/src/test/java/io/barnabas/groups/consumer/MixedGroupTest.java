@@ -219,7 +219,8 @@ class MixedGroupTest {
                     .setMemberId(member.id)
                     .setGenerationIdOrMemberEpoch(generation),
                 8,
-                transaction))
+                transaction,
+                Optional.empty()))
         .apply(new TopicIdPartition(partition.topic(), partition.number(), "a"));
   }
 

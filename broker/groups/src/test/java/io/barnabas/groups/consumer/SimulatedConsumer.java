@@ -286,6 +286,7 @@ public final class SimulatedConsumer {
                     .setGenerationIdOrMemberEpoch(epoch)
                     .setTopics(List.of(topic)),
                 COMMIT_VERSION,
+                Optional.empty(),
                 Optional.empty()));
     Errors error =
         Errors.forCode(

@@ -104,6 +104,7 @@ public final class Commands {
             .setGenerationIdOrMemberEpoch(generation)
             .setTopics(List.of(topic)),
         NEWEST_COMMIT,
+        Optional.empty(),
         Optional.empty());
   }
 }

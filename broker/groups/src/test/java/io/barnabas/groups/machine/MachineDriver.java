@@ -92,7 +92,7 @@ public final class MachineDriver {
   }
 
   public MachineDriver(GroupLimits limits, ConsumerLimits consumers) {
-    machine = new GroupMachine(limits, consumers, STREAMS);
+    machine = new GroupMachine(limits, consumers, STREAMS, Optional.empty(), Long.MAX_VALUE);
     state = machine.initial();
     take(machine.onLoaded(state, ClusterImage.empty("c"), nowMs));
   }

@@ -74,6 +74,7 @@ class DeletedTopicsTest {
                         .setTopicId(topic.id())
                         .setPartitions(committed))),
         NEWEST,
+        Optional.empty(),
         Optional.empty());
   }
 

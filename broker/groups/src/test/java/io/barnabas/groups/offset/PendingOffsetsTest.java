@@ -107,7 +107,9 @@ class PendingOffsetsTest {
     GroupCommand.Commit plain = Commands.commit(member, generation, T0, 10, "");
     OpenTransaction transaction = new OpenTransaction(new Producer(5, (short) 0), Optional.empty());
     long waiter =
-        driver.ask(new GroupCommand.Commit(plain.request(), version, Optional.of(transaction)));
+        driver.ask(
+            new GroupCommand.Commit(
+                plain.request(), version, Optional.of(transaction), Optional.empty()));
     return Errors.forCode(
         driver
             .requireResponse(waiter, OffsetCommitResponseData.class)
@@ -354,7 +356,13 @@ class PendingOffsetsTest {
   }
 
   private Map<TopicPartition, Long> replayed(List<Entry> log) {
-    GroupMachine machine = new GroupMachine(LIMITS, MachineDriver.CONSUMERS, MachineDriver.STREAMS);
+    GroupMachine machine =
+        new GroupMachine(
+            LIMITS,
+            MachineDriver.CONSUMERS,
+            MachineDriver.STREAMS,
+            Optional.empty(),
+            Long.MAX_VALUE);
     GroupsState state = machine.initial();
     for (Entry entry : log) {
       state =

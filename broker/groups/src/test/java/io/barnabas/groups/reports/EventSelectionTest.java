@@ -52,7 +52,7 @@ class EventSelectionTest {
     List<Event> all = new ArrayList<>();
     GroupEventsReport page;
     do {
-      page = report(latest(2).afterCursor(cursor));
+      page = report(twoAfter(cursor));
       all.addAll(page.events());
       cursor.putAll(page.cursor());
     } while (page.more());
@@ -65,10 +65,20 @@ class EventSelectionTest {
     GroupEventsReport newest = report(latest(2));
     assertThat(newest.events()).map(Event::sequence).containsExactly(7L, 8L);
     assertThat(newest.more()).isTrue();
-    assertThat(report(latest(2).afterCursor(newest.cursor())).events()).isEmpty();
-    assertThat(report(latest(9).between(OptionalLong.of(2), OptionalLong.of(4))).events())
-        .map(Event::sequence)
-        .containsExactly(2L, 3L);
+    assertThat(report(twoAfter(newest.cursor())).events()).isEmpty();
+    var between =
+        new GroupEventsQuery(
+            Optional.empty(), OptionalLong.of(2), OptionalLong.of(4), Optional.empty(), 9);
+    assertThat(report(between).events()).map(Event::sequence).containsExactly(2L, 3L);
+  }
+
+  private static GroupEventsQuery twoAfter(Map<Integer, Long> cursor) {
+    return new GroupEventsQuery(
+        Optional.empty(),
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        Optional.of(Map.copyOf(cursor)),
+        2);
   }
 
   /** The newest events of all groups. */

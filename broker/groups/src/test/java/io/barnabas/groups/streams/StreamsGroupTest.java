@@ -98,7 +98,7 @@ class StreamsGroupTest {
             .setTopics(List.of(topic));
     OffsetCommitResponseData response =
         driver.requireResponse(
-            driver.ask(new GroupCommand.Commit(request, 9, Optional.empty())),
+            driver.ask(new GroupCommand.Commit(request, 9, Optional.empty(), Optional.empty())),
             OffsetCommitResponseData.class);
     return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
   }

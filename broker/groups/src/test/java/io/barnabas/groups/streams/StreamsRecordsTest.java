@@ -40,7 +40,9 @@ class StreamsRecordsTest {
       new GroupMachine(
           new GroupLimits(6_000, 60_000, 0, 3, 10, 1_000, 1_000),
           MachineDriver.CONSUMERS,
-          MachineDriver.STREAMS);
+          MachineDriver.STREAMS,
+          Optional.empty(),
+          Long.MAX_VALUE);
 
   private static CoordinatorRecord record(ApiMessage key, ApiMessage value) {
     return new CoordinatorRecord(

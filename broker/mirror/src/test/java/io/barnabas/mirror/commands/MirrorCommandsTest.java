@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Test;
 class MirrorCommandsTest {
   private static final Uuid ID = new Uuid(5, 5);
   private static final Mirror MIRROR =
-      new Mirror("m", new MirrorSource("n1:1", Map.of("password", "p")), ".*");
+      new Mirror("m", new MirrorSource("n1:1", Map.of("password", "p")), ".*", 0, true, false);
 
   private final Supplier<Uuid> ids = Images.ids(9);
   private ClusterImage image =

@@ -111,7 +111,7 @@ class ShareGroupTest {
     var topic = new OffsetCommitRequestTopic().setName("jobs");
     topic.partitions().add(new OffsetCommitRequestPartition().setCommittedOffset(1));
     var request = new OffsetCommitRequestData().setGroupId("g").setTopics(List.of(topic));
-    return ask(new GroupCommand.Commit(request, 10, Optional.empty()));
+    return ask(new GroupCommand.Commit(request, 10, Optional.empty(), Optional.empty()));
   }
 
   private long joinClassic() {

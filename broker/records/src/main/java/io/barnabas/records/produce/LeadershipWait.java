@@ -30,7 +30,7 @@ final class LeadershipWait {
     Registration listener =
         replica.onHighWatermark(() -> {
           if (!replica.mayLeadSoon()) {
-            wake(monitor);
+            monitor.runLocked(monitor::signalAll);
           }
         });
     monitor.lock();
@@ -45,15 +45,6 @@ final class LeadershipWait {
     } finally {
       monitor.unlock();
       listener.cancel();
-    }
-  }
-
-  private static void wake(Monitor monitor) {
-    monitor.lock();
-    try {
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
     }
   }
 }

@@ -3,6 +3,7 @@ package io.barnabas.records.replication;
 import static io.barnabas.records.replication.HandMadeController.LISTENER;
 import static io.barnabas.records.replication.HandMadeController.PORT;
 
+import io.barnabas.api.ProduceChecks;
 import io.barnabas.api.Route;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.simulated.FakeCoordinator;
@@ -110,7 +111,8 @@ final class ReplicaNode {
                   opened,
                   new Quotas(machine.clock(), images),
                   new TransactionVerifier(machine, FakeCoordinator.none()),
-                  new FetchLimits(1 << 20, 100, LISTENER::equals, true))
+                  new FetchLimits(1 << 20, 100, LISTENER::equals, true),
+                  ProduceChecks.NONE)
               .routes().stream().<ApiHandler<?>>map(Route::handler).toList();
       ClientServer _ =
           ClientServer.start(

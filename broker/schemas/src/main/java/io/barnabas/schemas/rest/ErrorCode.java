@@ -66,7 +66,7 @@ public enum ErrorCode {
    * Returns an exception with this error code, whose message is {@code sentence} formatted with the
    * values.
    */
-  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency of this module.
+  @SuppressWarnings("AnnotateFormatMethod") // This module lacks Error Prone's annotations.
   public RestException because(String sentence, Object... values) {
     return new RestException(this, sentence.formatted(values));
   }

@@ -9,10 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.acl.AccessControlEntryFilter;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -24,9 +20,6 @@ import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
-import org.apache.kafka.common.resource.ResourceType;
 
 /** Lists changed passwords and ACLs for the audit. */
 final class SecurityChanges implements Auditor {
@@ -97,16 +90,6 @@ final class SecurityChanges implements Auditor {
   }
 
   private static String acl(Acls.Pattern pattern, Acls.Entry entry) {
-    return Change.acl(
-        new AclBindingFilter(
-            new ResourcePatternFilter(
-                ResourceType.fromCode(pattern.resourceType()),
-                pattern.name(),
-                PatternType.fromCode(pattern.patternType())),
-            new AccessControlEntryFilter(
-                entry.principal(),
-                entry.host(),
-                AclOperation.fromCode(entry.operation()),
-                AclPermissionType.fromCode(entry.permissionType()))));
+    return Change.acl(Acls.filter(pattern, entry));
   }
 }

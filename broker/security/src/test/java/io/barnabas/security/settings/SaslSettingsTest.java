@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.types.Password;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,8 +61,9 @@ class SaslSettingsTest {
         .contains(
             new SaslSettings(
                 List.of(
-                    new Mechanism("PLAIN", Map.of("alice", new Password("a b")), 60_000),
-                    new Mechanism("SCRAM-SHA-512", Map.of(), 5_000)),
+                    new Mechanism(
+                        "PLAIN", Map.of("alice", new Password("a b")), Optional.empty(), 60_000),
+                    new Mechanism("SCRAM-SHA-512", Map.of(), Optional.empty(), 5_000)),
                 524_288));
     assertThat(SecuritySettings.of(settings).nodesUser()).isEmpty();
     assertThat(settings.securityProtocol("CLIENTS")).isEqualTo("SASL_PLAINTEXT");

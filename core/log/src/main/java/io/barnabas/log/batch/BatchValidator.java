@@ -29,10 +29,6 @@ public final class BatchValidator {
   private final long nowMs;
   private final Optional<RecordCheck> check;
 
-  public BatchValidator(TopicPartition partition, LogConfig config, Origin origin, long nowMs) {
-    this(partition, config, origin, nowMs, Optional.empty());
-  }
-
   public BatchValidator(
       TopicPartition partition,
       LogConfig config,

@@ -28,11 +28,6 @@ public record BrokerSettings(
     atStart = Set.copyOf(atStart);
   }
 
-  /** Creates a description of settings whose values are all used as given. */
-  public BrokerSettings(ConfigDef changeable, Set<String> atStart) {
-    this(changeable, atStart, (_, value) -> value);
-  }
-
   /**
    * Returns a setting's name without the prefix of a listener and a SASL mechanism, with which
    * these can have their own values.

@@ -11,7 +11,8 @@ class BrokerSettingsTest {
       new BrokerSettings(
           new ConfigDef()
               .define("log.retention.ms", ConfigDef.Type.LONG, 1L, ConfigDef.Importance.LOW, ""),
-          Set.of("log.retention.hours", "sasl.jaas.config"));
+          Set.of("log.retention.hours", "sasl.jaas.config"),
+          (_, value) -> value);
 
   @Test
   void aSettingInHoursPointsToItsDynamicForm() {

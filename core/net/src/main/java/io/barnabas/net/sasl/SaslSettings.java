@@ -18,9 +18,10 @@ public record SaslSettings(List<Mechanism> mechanisms, int maxTokenBytes) {
 
   /**
    * The settings of one SASL mechanism at one listener.
+   *
    * @param name PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER
    * @param users the passwords by user name, for PLAIN; the credentials for SCRAM are in the
-   * cluster metadata
+   *     cluster metadata
    * @param tokens how tokens are checked, for OAUTHBEARER
    * @param maxSessionMs a client must authenticate again after this time; 0 means never
    */
@@ -28,13 +29,6 @@ public record SaslSettings(List<Mechanism> mechanisms, int maxTokenBytes) {
       String name, Map<String, Password> users, Optional<TokenSettings> tokens, long maxSessionMs) {
     public Mechanism {
       users = Map.copyOf(users);
-    }
-
-    /**
-     * Creates the settings of a mechanism that uses names and passwords instead of OAuth tokens.
-     */
-    public Mechanism(String name, Map<String, Password> users, long maxSessionMs) {
-      this(name, users, Optional.empty(), maxSessionMs);
     }
   }
 }

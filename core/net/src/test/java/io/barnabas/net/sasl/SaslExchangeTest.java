@@ -23,7 +23,8 @@ class SaslExchangeTest {
         new ScramCredential(new byte[20], new byte[32], new byte[32], 4096);
     SaslExchange exchange =
         new SaslServers(
-                new SaslSettings(List.of(new Mechanism("SCRAM-SHA-256", Map.of(), 0)), 1000),
+                new SaslSettings(
+                    List.of(new Mechanism("SCRAM-SHA-256", Map.of(), Optional.empty(), 0)), 1000),
                 (mechanism, user) -> Optional.of(credential))
             .beginExchange("SCRAM-SHA-256")
             .orElseThrow();

@@ -110,9 +110,9 @@ class AuthenticationTest {
     return new SaslServers(
         new SaslSettings(
             List.of(
-                new Mechanism("PLAIN", Map.of("alice", PASSWORD), 0),
-                new Mechanism("SCRAM-SHA-256", Map.of(), 0),
-                new Mechanism("SCRAM-SHA-512", Map.of(), SESSION_MS)),
+                new Mechanism("PLAIN", Map.of("alice", PASSWORD), Optional.empty(), 0),
+                new Mechanism("SCRAM-SHA-256", Map.of(), Optional.empty(), 0),
+                new Mechanism("SCRAM-SHA-512", Map.of(), Optional.empty(), SESSION_MS)),
             1 << 16),
         credentials);
   }

@@ -68,8 +68,8 @@ class FailedAuthenticationTest {
     SaslSettings sasl =
         new SaslSettings(
             List.of(
-                new Mechanism("PLAIN", Map.of("alice", new Password("right")), 0),
-                new Mechanism("SCRAM-SHA-256", Map.of(), 0)),
+                new Mechanism("PLAIN", Map.of("alice", new Password("right")), Optional.empty(), 0),
+                new Mechanism("SCRAM-SHA-256", Map.of(), Optional.empty(), 0)),
             1 << 16);
     ListenerBinding binding =
         new ListenerBinding(

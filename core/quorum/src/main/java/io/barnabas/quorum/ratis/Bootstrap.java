@@ -110,14 +110,6 @@ final class Bootstrap {
   /**
    * Queries all voters once, and joins or bootstraps a cluster if their responses allow that. The
    * resulting cluster is stored on disk.
-   */
-  Round discoverOrBootstrapCluster() throws IOException {
-    return discoverOrBootstrapCluster(Optional::empty);
-  }
-
-  /**
-   * Queries all voters once, and joins or bootstraps a cluster if their responses allow that. The
-   * resulting cluster is stored on disk.
    *
    * @param veto supplies a reason, if any, why this node must not bootstrap a cluster although all
    *     voters agree

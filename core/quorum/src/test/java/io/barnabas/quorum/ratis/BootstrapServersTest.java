@@ -83,7 +83,7 @@ class BootstrapServersTest {
       RatisOptions first = options(nodes, 1, COMBINED, 2);
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
         Bootstrap.Round round =
-            new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster();
+            new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster(Optional::empty);
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
             .contains("[127.0.0.1:" + nodes.options(2).port() + "] do not respond");
@@ -116,7 +116,10 @@ class BootstrapServersTest {
       RatisOptions first =
           nodes.options(1, new UUID(7, 7), ExistingData.none().withTakeoverPlan(plan));
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
-        assertThat(new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster().obstacle())
+        assertThat(
+                new Bootstrap(first, first.self(), rpc)
+                    .discoverOrBootstrapCluster(Optional::empty)
+                    .obstacle())
             .contains("do not respond yet", "name only the others in controller.quorum.voters");
       }
     }
@@ -159,9 +162,9 @@ class BootstrapServersTest {
       RatisOptions behind = nodes.options(1, List.of(balancer)).with(COMBINED);
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), behind)) {
         Bootstrap bootstrap = new Bootstrap(behind, behind.self(), rpc);
-        Bootstrap.Round round = bootstrap.discoverOrBootstrapCluster();
+        Bootstrap.Round round = bootstrap.discoverOrBootstrapCluster(Optional::empty);
         while (!bootstrap.discovery().unidentifiedBootstrapServers().isEmpty()) {
-          round = bootstrap.discoverOrBootstrapCluster();
+          round = bootstrap.discoverOrBootstrapCluster(Optional::empty);
         }
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle()).contains("may lead to other controllers");

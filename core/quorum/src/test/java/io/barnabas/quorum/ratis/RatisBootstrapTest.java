@@ -110,7 +110,7 @@ class RatisBootstrapTest {
                 Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
         rpc.sendRequest(TestNodes.HOST, nodes.options(2).port(), ofBroker, 60_000).join();
         Bootstrap.Round round =
-            new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster();
+            new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster(Optional::empty);
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle()).contains("node 3 belongs to the cluster");
       }
@@ -129,7 +129,10 @@ class RatisBootstrapTest {
           nodes.options(2, clusterId, ExistingData.none().withOrphansIn(Path.of("second")));
       try (RatisQuorum _ = RatisQuorum.open(RealWorld.create(), second);
           MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
-        assertThat(new Bootstrap(first, first.self(), rpc).discoverOrBootstrapCluster().obstacle())
+        assertThat(
+                new Bootstrap(first, first.self(), rpc)
+                    .discoverOrBootstrapCluster(Optional::empty)
+                    .obstacle())
             .contains("node 2 has partitions");
         assertThat(RatisQuorum.hasClusterFile(first.directory())).isFalse();
       }
@@ -191,12 +194,16 @@ class RatisBootstrapTest {
       RatisOptions three = nodes.options(1);
       try (RatisQuorum third = RatisQuorum.open(nodes.world, nodes.options(3));
           MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), three)) {
-        Bootstrap.Round round = new Bootstrap(three, self(three), rpc).discoverOrBootstrapCluster();
+        Bootstrap.Round round =
+            new Bootstrap(three, self(three), rpc).discoverOrBootstrapCluster(Optional::empty);
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
             .contains("another controller.quorum.voters ([1, 2]) than this node ([1, 2, 3])");
         assertThat(third.bootstrapped()).isNotDone();
-        assertThat(new Bootstrap(alone, self(alone), rpc).discoverOrBootstrapCluster().cluster())
+        assertThat(
+                new Bootstrap(alone, self(alone), rpc)
+                    .discoverOrBootstrapCluster(Optional::empty)
+                    .cluster())
             .isPresent();
       }
     }

@@ -105,7 +105,8 @@ class RebootstrapTest {
       delete(nodes.directory(1));
       RatisOptions old = nodes.options(1, clusterId, alone);
       try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), old)) {
-        Bootstrap.Round unheard = new Bootstrap(old, old.self(), rpc).discoverOrBootstrapCluster();
+        Bootstrap.Round unheard =
+            new Bootstrap(old, old.self(), rpc).discoverOrBootstrapCluster(Optional::empty);
         assertThat(unheard.cluster()).isEmpty();
         assertThat(unheard.obstacle()).contains("2@", "3@", "do not respond");
       }

@@ -166,12 +166,7 @@ final class LeaderFetcher {
   }
 
   private void onInterruptTimer() {
-    monitor.lock();
-    try {
-      isInterruptScheduled = false;
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(() -> isInterruptScheduled = false);
     refetchForNewPartitions();
   }
 
@@ -179,13 +174,7 @@ final class LeaderFetcher {
    * Opens the connection now and keeps it open, because the broker is expected to become a leader.
    */
   void preconnect() {
-    monitor.lock();
-    try {
-      keepsOpen = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> keepsOpen = true);
   }
 
   /** Stops fetching a partition from the next round on. */

@@ -76,15 +76,6 @@ public final class Replicas implements AutoCloseable {
   private volatile ClusterImage image = ClusterImage.empty("");
 
   /**
-   * Creates the replicas of a node that has no connections to other nodes, and whose default
-   * settings never change.
-   */
-  public Replicas(
-      World world, LogDirectories directories, int nodeId, Map<String, String> topicDefaults) {
-    this(world, directories, nodeId, image -> topicDefaults, ReplicaLinks.none());
-  }
-
-  /**
    * Starts the worker threads. No replica is opened before the first call of {@link #reconcile}.
    *
    * @param topicDefaults returns the values of the settings that a topic does not set itself

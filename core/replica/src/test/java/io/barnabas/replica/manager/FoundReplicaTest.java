@@ -11,6 +11,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.replica.TopicConfig;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -72,7 +73,8 @@ class FoundReplicaTest {
       both.put(FIRST, first);
       both.put(SECOND, second);
       try (Replicas replicas =
-          new Replicas(world, new LogDirectories(both, List.of()), 1, Map.of())) {
+          new Replicas(
+              world, new LogDirectories(both, List.of()), 1, _ -> Map.of(), ReplicaLinks.none())) {
         body.run(first, replicas);
       }
     }

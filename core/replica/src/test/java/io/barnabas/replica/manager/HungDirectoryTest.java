@@ -13,6 +13,7 @@ import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.Samples;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -61,7 +62,12 @@ class HungDirectoryTest {
             all.put(IDS.get(HUNG), hung);
             all.put(IDS.get(THIRD), third);
             try (Replicas replicas =
-                new Replicas(world, new LogDirectories(all, List.of()), 1, Map.of())) {
+                new Replicas(
+                    world,
+                    new LogDirectories(all, List.of()),
+                    1,
+                    _ -> Map.of(),
+                    ReplicaLinks.none())) {
               body.run(List.of(first, hung, third), replicas);
             }
           }

@@ -97,7 +97,8 @@ class OpenReplicasTest {
         both.put(new Uuid(8, 8), one);
         both.put(new Uuid(9, 9), two);
         LogDirectories directories = new LogDirectories(both, List.of());
-        try (Replicas replicas = new Replicas(world, directories, 1, Map.of())) {
+        try (Replicas replicas =
+            new Replicas(world, directories, 1, _ -> Map.of(), ReplicaLinks.none())) {
           replicas.reconcile(topic(2)).join();
           Replica held = replicas.require(T0);
           Replica free = replicas.require(new TopicPartition("t", 1));

@@ -13,6 +13,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.Samples;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
@@ -52,7 +53,12 @@ class ReplicasTest {
   void open() throws IOException {
     directory = LogDirectory.open(world, path, LogDirectoryOptions.defaults());
     replicas =
-        new Replicas(world, LogDirectories.of(directory), 1, Map.of("segment.bytes", "1000"));
+        new Replicas(
+            world,
+            LogDirectories.of(directory),
+            1,
+            _ -> Map.of("segment.bytes", "1000"),
+            ReplicaLinks.none());
   }
 
   @AfterEach

@@ -11,7 +11,8 @@ import java.util.OptionalLong;
  * @param sinceMs the earliest time, inclusive
  * @param untilMs the latest time, exclusive
  * @param after a cursor, which selects the oldest events after it. Without a cursor, the newest
- *     events are selected
+ *     events are selected. It merges the cursors of all nodes' previous reports, with the maximum
+ *     for each partition
  * @param limit the maximum number of events in the report, up to {@link #MAX_LIMIT}
  */
 public record GroupEventsQuery(
@@ -22,16 +23,4 @@ public record GroupEventsQuery(
     int limit)
     implements Query<GroupEventsReport> {
   public static final int MAX_LIMIT = 2_000;
-
-  public GroupEventsQuery between(OptionalLong since, OptionalLong until) {
-    return new GroupEventsQuery(group, since, until, after, limit);
-  }
-
-  /**
-   * Returns a copy of this query that selects the events after a cursor. The cursor merges those of
-   * all nodes' previous reports, with the maximum for each partition.
-   */
-  public GroupEventsQuery afterCursor(Map<Integer, Long> cursor) {
-    return new GroupEventsQuery(group, sinceMs, untilMs, Optional.of(Map.copyOf(cursor)), limit);
-  }
 }

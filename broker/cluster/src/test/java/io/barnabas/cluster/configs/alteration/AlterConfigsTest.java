@@ -43,7 +43,8 @@ class AlterConfigsTest {
       new BrokerSettings(
           new ConfigDef()
               .define("log.roll.ms", ConfigDef.Type.LONG, null, ConfigDef.Importance.LOW, ""),
-          Set.of("node.id", "num.partitions"));
+          Set.of("node.id", "num.partitions"),
+          (_, value) -> value);
 
   private final ClusterImage image =
       withTopic(ofBrokers(1), "t", 1)

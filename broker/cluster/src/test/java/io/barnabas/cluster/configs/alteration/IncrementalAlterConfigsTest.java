@@ -44,7 +44,8 @@ class IncrementalAlterConfigsTest {
                   ConfigDef.Range.atLeast(0),
                   ConfigDef.Importance.LOW,
                   ""),
-          Set.of("node.id", "num.partitions", "ssl.keystore.location"));
+          Set.of("node.id", "num.partitions", "ssl.keystore.location"),
+          (_, value) -> value);
   private static final ConfigResource TOPIC = topicResource("t");
   private static final ConfigResource BROKER = broker("1");
 

@@ -27,7 +27,8 @@ class MinInsyncReplicasTest {
       new BrokerSettings(
           new ConfigDef()
               .define("min.insync.replicas", ConfigDef.Type.INT, 1, ConfigDef.Importance.LOW, ""),
-          Set.of());
+          Set.of(),
+          (_, value) -> value);
 
   @Test
   void aLowerMinimumEndsTheEligibilityOfReplicasInTheSameDecision() {

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Topic settings that Kafka takes, and that change no meaning of records. */
 class StorageTuningTest {
   private static final ConfigResource TOPIC = Images.topicResource("t");
-  private static final BrokerSettings OF_BROKERS = new BrokerSettings(new ConfigDef(), Set.of());
+  private static final BrokerSettings OF_BROKERS =
+      new BrokerSettings(new ConfigDef(), Set.of(), (_, value) -> value);
 
   @ParameterizedTest
   @CsvSource({

@@ -54,7 +54,7 @@ class TieredTopicsTest {
                 List.of(new Change(Images.topicResource("t"), ops)),
                 false,
                 inherited,
-                new BrokerSettings(new ConfigDef(), Set.of()),
+                new BrokerSettings(new ConfigDef(), Set.of(), (_, value) -> value),
                 GroupBounds.DEFAULTS)
             .decide(image, 0);
     image = image.apply(decision.records());

@@ -384,7 +384,10 @@ class TieringTest {
           MirrorSource from =
               new MirrorSource(
                   Nodes.machine(source.nodes().ids().getFirst()) + ":" + Nodes.PORT, Map.of());
-          ask(cluster, new MirrorRequest.Create(new Mirror("move", from, Mirror.ALL_TOPICS)));
+          ask(
+              cluster,
+              new MirrorRequest.Create(
+                  new Mirror("move", from, Mirror.ALL_TOPICS, 0, true, false)));
           source.write(5);
           cluster.awaitState("records are uploaded", state -> state.tieredEndOffset() > 0);
         });

@@ -12,6 +12,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.net.ApiHandler;
+import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -50,7 +51,8 @@ public final class DataNode {
     // So that a file's fsynced bytes tell what may be acknowledged.
     LogDirectoryOptions options = LogDirectoryOptions.defaults().withJournal(JournalOptions.NONE);
     directory = LogDirectory.open(world, Path.of("/data"), options);
-    replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of());
+    replicas =
+        new Replicas(world, LogDirectories.of(directory), 1, _ -> Map.of(), ReplicaLinks.none());
     apply(
         List.of(
             new MetadataRecord.BrokerRegistered(broker(1, "one")),
