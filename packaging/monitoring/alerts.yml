@@ -1,4 +1,5 @@
-# Alert rules for Prometheus. Each alert says what to do. docs/operating/monitoring.md shows how to scrape the nodes.
+# Alert rules for Prometheus. docs/operating/monitoring.md shows how to scrape the nodes.
+# The annotation do says in short what to do, and runbook names the section of the manual that has the steps.
 # The labels namespace and cluster tell clusters apart. The targets of a single cluster need neither.
 # The label scope says whose problem an alert is: that of the cluster's operators, or that of an application's owners.
 groups:
@@ -11,6 +12,7 @@ groups:
         annotations:
           summary: The node at {{ $labels.instance }} does not respond.
           do: Restart the node. If its process is running, read its log output.
+          runbook: docs/troubleshooting/alerts.md#barnabasnodedown
       - alert: BarnabasClusterMissing
         # Service discovery removes the target of a deleted or pending pod, so that it has no sample of up.
         expr: |
@@ -21,6 +23,7 @@ groups:
         annotations:
           summary: Prometheus has no target for any node of the cluster.
           do: Check whether the pods are deleted or pending, and check the scrape configuration. If the cluster was removed on purpose, silence this alert for a day.
+          runbook: docs/troubleshooting/alerts.md#barnabasclustermissing
       - alert: BarnabasVoterMissing
         expr: |
           max by (namespace, cluster) (kafka_server_raftmetrics_number_of_voters{job="barnabas"})
@@ -32,6 +35,7 @@ groups:
         annotations:
           summary: Prometheus has no target for {{ $value }} voters of the quorum.
           do: Run 'barnabas cluster status'. If it names no node that is down, add the missing nodes to the scrape configuration. Otherwise check whether their pods are pending.
+          runbook: docs/troubleshooting/alerts.md#barnabasvotermissing
       - alert: BarnabasNodeDoesNotServe
         expr: kafka_server_kafkaserver_brokerstate{job="barnabas"} != 3
         for: 10m
@@ -39,6 +43,7 @@ groups:
         annotations:
           summary: The node at {{ $labels.instance }} has been starting or stopping for ten minutes.
           do: Open /ready at that address. It says what the node waits for.
+          runbook: docs/troubleshooting/alerts.md#barnabasnodedoesnotserve
       - alert: BarnabasNoActiveController
         # A node that waits for the quorum at its start has no count yet, and stands for 0.
         expr: |
@@ -49,6 +54,7 @@ groups:
         annotations:
           summary: The cluster has {{ $value }} active controllers, and needs one.
           do: Run 'barnabas cluster status'. It names the controllers that must be started.
+          runbook: docs/troubleshooting/alerts.md#barnabasnoactivecontroller
       - alert: BarnabasPartitionsWithoutLeader
         expr: sum by (namespace, cluster) (kafka_controller_kafkacontroller_offlinepartitionscount{job="barnabas"}) > 0
         for: 30s
@@ -56,12 +62,14 @@ groups:
         annotations:
           summary: "{{ $value }} partitions are offline: they have no leader."
           do: Start the nodes that are down. 'barnabas topics list' shows the topics of these partitions.
+          runbook: docs/troubleshooting/alerts.md#barnabaspartitionswithoutleader
       - alert: BarnabasUncleanElection
         expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total{job="barnabas"}[10m]) > 0
         labels: {severity: critical, scope: cluster}
         annotations:
           summary: An unclean leader election may have lost acknowledged records.
           do: Read the log output of the active controller. Have the producers of the partitions that it names resend the lost records.
+          runbook: docs/troubleshooting/alerts.md#barnabasuncleanelection
       - alert: BarnabasWritesRefused
         expr: kafka_server_replicamanager_underminisrpartitioncount{job="barnabas"} > 0
         for: 1m
@@ -69,6 +77,7 @@ groups:
         annotations:
           summary: "{{ $value }} partitions at {{ $labels.instance }} are below min.insync.replicas, and reject writes with acks=all."
           do: Start the nodes that are down. If all nodes are running, wait until their replicas rejoin the ISR.
+          runbook: docs/troubleshooting/alerts.md#barnabaswritesrefused
       - alert: BarnabasUnderReplicated
         expr: kafka_server_replicamanager_underreplicatedpartitions{job="barnabas"} > 0
         for: 10m
@@ -76,6 +85,7 @@ groups:
         annotations:
           summary: "{{ $value }} partitions at {{ $labels.instance }} are under-replicated."
           do: Run 'barnabas cluster status'. Start the nodes that are down. Stop no other node until all replicas are in the ISR.
+          runbook: docs/troubleshooting/alerts.md#barnabasunderreplicated
       - alert: BarnabasBrokerAway
         expr: sum by (namespace, cluster) (kafka_controller_kafkacontroller_fencedbrokercount{job="barnabas"}) > 0
         for: 10m
@@ -83,12 +93,14 @@ groups:
         annotations:
           summary: "{{ $value }} brokers are fenced."
           do: Restart them. 'barnabas cluster status' says when the balancer replaces their replicas. 'barnabas cluster remove-broker' removes a broker that is permanently lost, if each of its partitions has a leader and a spare broker.
+          runbook: docs/troubleshooting/alerts.md#barnabasbrokeraway
       - alert: BarnabasBrokerFlaps
         expr: barnabas_broker_recent_failures{job="barnabas"} >= 3
         labels: {severity: warning, scope: cluster}
         annotations:
           summary: Broker {{ $labels.broker }} has failed {{ $value }} times in ten minutes.
           do: Run 'barnabas explain cluster', which gives the causes. Check the load, the memory and the disks of its machine.
+          runbook: docs/troubleshooting/alerts.md#barnabasbrokerflaps
       - alert: BarnabasHealingStalled
         expr: |
           barnabas_balancer_stalled{job="barnabas"} == 1
@@ -98,18 +110,21 @@ groups:
         annotations:
           summary: Partitions are under-replicated, and the balancer holds still ({{ $labels.cause }}).
           do: Run 'barnabas explain cluster', which says what the balancer waits for.
+          runbook: docs/troubleshooting/alerts.md#barnabashealingstalled
       - alert: BarnabasDataDirectoryFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount{job="barnabas"} > 0
         labels: {severity: critical, scope: cluster}
         annotations:
           summary: "{{ $value }} data directories at {{ $labels.instance }} have failed."
           do: Replace the disk, and start the node with an empty directory in its place. The node copies its replicas from their leaders.
+          runbook: docs/troubleshooting/alerts.md#barnabasdatadirectoryfailed
       - alert: BarnabasDiskHangs
         expr: max_over_time(barnabas_log_directory_unanswered_seconds{job="barnabas"}[5m]) > 1.5
         labels: {severity: warning, scope: cluster}
         annotations:
           summary: The disk of {{ $labels.directory }} at {{ $labels.instance }} was hung for {{ $value }} s.
           do: Check the disk and the other processes that use it. Meanwhile other brokers lead the node's partitions where they can.
+          runbook: docs/troubleshooting/alerts.md#barnabasdiskhangs
       - alert: BarnabasDiskFills
         expr: |
           barnabas_log_directory_free_bytes{job="barnabas"} / barnabas_log_directory_size_bytes < 0.15
@@ -119,12 +134,14 @@ groups:
         annotations:
           summary: The disk of {{ $labels.directory }} at {{ $labels.instance }} is nearly full, or will be within a day.
           do: Run 'barnabas cluster disks --topics'. Lower retention.ms of the largest topics, or add a disk.
+          runbook: docs/troubleshooting/alerts.md#barnabasdiskfills
       - alert: BarnabasRecordsLost
         expr: barnabas_log_directory_unaccepted_losses{job="barnabas"} > 0
         labels: {severity: critical, scope: cluster}
         annotations:
           summary: Partitions in {{ $labels.directory }} at {{ $labels.instance }} have lost acknowledged records.
           do: Run 'barnabas explain cluster', which names the offsets. Save what is set aside with 'barnabas log export', and then run 'barnabas cluster accept-loss'.
+          runbook: docs/troubleshooting/alerts.md#barnabasrecordslost
       - alert: BarnabasStrayFolders
         expr: barnabas_log_directory_stray_folders{job="barnabas"} > 0
         for: 1h
@@ -132,6 +149,7 @@ groups:
         annotations:
           summary: "{{ $labels.directory }} at {{ $labels.instance }} has {{ $value }} folders of replicas that the node no longer has."
           do: Run 'barnabas explain cluster'. Delete the folders if their topics were deleted or moved on purpose.
+          runbook: docs/troubleshooting/alerts.md#barnabasstrayfolders
       - alert: BarnabasBackgroundTaskFails
         expr: barnabas_task_failing{job="barnabas"} == 1
         for: 2m
@@ -139,6 +157,7 @@ groups:
         annotations:
           summary: The task {{ $labels.task }} fails at {{ $labels.instance }}.
           do: Run 'barnabas explain cluster', which gives the reason, the consequence and the remedy.
+          runbook: docs/troubleshooting/alerts.md#barnabasbackgroundtaskfails
       - alert: BarnabasBackupIsOld
         expr: |
           min by (namespace, cluster) (barnabas_task_success_age_seconds{job="barnabas", task="BACKUPS"}) > 1800
@@ -149,6 +168,7 @@ groups:
         annotations:
           summary: No node has written a recent backup to the object store.
           do: Run 'barnabas cluster status'. Until a backup is written, a restore from the bucket lacks recent records.
+          runbook: docs/troubleshooting/alerts.md#barnabasbackupisold
       - alert: BarnabasGroupIsStuck
         expr: barnabas_group_stuck_partitions{job="barnabas"} > 0
         for: 10m
@@ -156,6 +176,7 @@ groups:
         annotations:
           summary: The group {{ $labels.consumergroup | printf "%q" }} does not advance in {{ $value }} partitions.
           do: Run 'barnabas explain group GROUP', which names the member and the offset.
+          runbook: docs/troubleshooting/alerts.md#barnabasgroupisstuck
       - alert: BarnabasGroupFallsBehind
         expr: |
           sum by (namespace, cluster, consumergroup, topic) (kafka_consumergroup_lag{job="barnabas"}) > 10000
@@ -165,6 +186,7 @@ groups:
         annotations:
           summary: The group {{ $labels.consumergroup | printf "%q" }} has a lag of {{ $value }} records in {{ $labels.topic }}, and the lag is growing.
           do: Run 'barnabas groups describe GROUP' for this group. Add members, or find out why they are slow.
+          runbook: docs/troubleshooting/alerts.md#barnabasgroupfallsbehind
       - alert: BarnabasDeadLettersNotWritten
         expr: |
           sum by (namespace, cluster, group, topic) (barnabas_queue_pending_dead_letters{job="barnabas"} and barnabas_queue_writes_failing == 1) > 0
@@ -173,6 +195,7 @@ groups:
         annotations:
           summary: The share group {{ $labels.group | printf "%q" }} cannot write {{ $value }} dead letters of {{ $labels.topic }}.
           do: Run 'barnabas explain group GROUP', which gives the reason. Repair it before the topic's retention deletes the records.
+          runbook: docs/troubleshooting/alerts.md#barnabasdeadlettersnotwritten
       - alert: BarnabasMirrorLacksRecords
         expr: barnabas_mirror_stopped_partitions{job="barnabas"} > 0 or barnabas_mirror_late_writes{job="barnabas"} == 1
         for: 1m
@@ -180,6 +203,7 @@ groups:
         annotations:
           summary: The mirror {{ $labels.mirror }} has stopped partitions, or its source got records after the promotion.
           do: Run 'barnabas mirror status NAME', which gives the cause and the way out.
+          runbook: docs/troubleshooting/alerts.md#barnabasmirrorlacksrecords
       - alert: BarnabasMirrorDiffers
         expr: barnabas_mirror_differing_topics{job="barnabas"} > 0
         for: 5m
@@ -187,6 +211,7 @@ groups:
         annotations:
           summary: The mirror {{ $labels.mirror }} has no copy of {{ $value }} selected topics, or one that keeps other records.
           do: Run 'barnabas mirror status NAME', which names the topics and the obstacles.
+          runbook: docs/troubleshooting/alerts.md#barnabasmirrordiffers
       - alert: BarnabasMirrorFallsBehind
         expr: |
           max by (namespace, cluster, mirror) (barnabas_mirror_lag_seconds{job="barnabas"} > 300
@@ -196,6 +221,7 @@ groups:
         annotations:
           summary: The mirror {{ $labels.mirror }} is more than five minutes behind, or cannot read from its source.
           do: Run 'barnabas mirror status NAME'. Lag is expected during the first copy.
+          runbook: docs/troubleshooting/alerts.md#barnabasmirrorfallsbehind
       - alert: BarnabasObjectStoreFails
         expr: |
           barnabas_tiering_failing_partitions{job="barnabas"} > 0
@@ -205,6 +231,7 @@ groups:
         annotations:
           summary: The node at {{ $labels.instance }} cannot use the object store.
           do: Run 'barnabas explain cluster', and see the node's log output. Segments stay on disk until they are uploaded.
+          runbook: docs/troubleshooting/alerts.md#barnabasobjectstorefails
       - alert: BarnabasHeapRefusesWork
         expr: |
           increase(barnabas_heap_share_refusals_total{job="barnabas",
@@ -214,6 +241,7 @@ groups:
         annotations:
           summary: The heap share {{ $labels.share }} at {{ $labels.instance }} refuses or holds up work of clients.
           do: Run 'barnabas explain cluster', which says what the share holds. Reduce that, or give the node a larger heap.
+          runbook: docs/troubleshooting/alerts.md#barnabasheaprefuseswork
       - alert: BarnabasCertificateExpiresSoon
         # A certificate that was renewed within the last two weeks is short-lived on purpose.
         expr: |
@@ -224,6 +252,7 @@ groups:
         annotations:
           summary: The certificate of the listener {{ $labels.listener }} at {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           do: Renew the certificate, and replace the listener's key store. The node reloads it within a minute.
+          runbook: docs/troubleshooting/alerts.md#barnabascertificateexpiressoon
       - alert: BarnabasCertificateExpires
         expr: barnabas_certificate_expiry_timestamp_seconds{job="barnabas"} - time() < 7200
         for: 1m
@@ -231,6 +260,7 @@ groups:
         annotations:
           summary: The certificate of the listener {{ $labels.listener }} at {{ $labels.instance }} has expired, or expires within two hours.
           do: Renew the certificate now, and replace the listener's key store. New connections fail while it is expired.
+          runbook: docs/troubleshooting/alerts.md#barnabascertificateexpires
       - alert: BarnabasManyOpenFiles
         expr: process_open_fds{job="barnabas"} / process_max_fds > 0.8
         for: 5m
@@ -238,6 +268,7 @@ groups:
         annotations:
           summary: The node at {{ $labels.instance }} uses more than 80 % of its file descriptors.
           do: Raise the process's limit of open files, and restart the node.
+          runbook: docs/troubleshooting/alerts.md#barnabasmanyopenfiles
       - alert: BarnabasBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="barnabas"} < 0.1
         for: 15m
@@ -245,3 +276,4 @@ groups:
         annotations:
           summary: The node at {{ $labels.instance }} uses more than 90 % of its CPU.
           do: Run 'barnabas cluster balance'. If all nodes are busy, add one.
+          runbook: docs/troubleshooting/alerts.md#barnabasbusy

@@ -42,6 +42,23 @@ class PagesTest {
     assertThat(broken).isEmpty();
   }
 
+  @Test
+  void eachAlertPointsToItsOwnRunbook() throws IOException {
+    String page = "docs/troubleshooting/alerts.md";
+    String rules = Files.readString(Sources.root().resolve("packaging/monitoring/alerts.yml"));
+    List<String> alerts = new ArrayList<>();
+    for (String rule : Stream.of(rules.split("- alert: ", -1)).skip(1).toList()) {
+      String anchor = rule.lines().findFirst().orElseThrow().toLowerCase(Locale.ROOT);
+      assertThat(rule).contains("runbook: " + page + "#" + anchor + "\n");
+      alerts.add(anchor);
+    }
+
+    assertThat(anchors(Sources.root().resolve(page)))
+        .filteredOn(anchor -> anchor.startsWith("barnabas"))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(alerts);
+  }
+
   /** As GitHub derives them from the headings. */
   private static List<String> anchors(Path page) throws IOException {
     return HEADING

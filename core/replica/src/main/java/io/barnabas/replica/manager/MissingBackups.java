@@ -21,7 +21,8 @@ final class MissingBackups {
   private static final Logger LOG = LoggerFactory.getLogger(MissingBackups.class);
   private static final String REASON =
       "It is empty after the restore, because it was moved or created after its brokers' backups."
-          + " The backup of a former broker may have its records: see docs/operating/recovery.md.";
+          + " The backup of a former broker may have its records: see"
+          + " docs/reference/restore-rules.md.";
 
   private final int nodeId;
 

@@ -37,7 +37,7 @@ final class StrayReplicas {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final String MOVED_DURING_BACKUP =
       " since this copy was made. If all nodes were restored, the copies of those brokers may lack"
-          + " its records: see docs/operating/recovery.md";
+          + " its records: see docs/reference/restore-rules.md";
 
   private final int nodeId;
   private final LogDirectories directories;

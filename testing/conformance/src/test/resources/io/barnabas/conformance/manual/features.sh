@@ -5,7 +5,7 @@ store="-o remote.log.storage.system.enable=true -o remote.storage.directory=$wor
 serve node "./barnabas start node.properties $store"
 
 ./barnabas topics create big orders --partitions 2
-run <<files: cordoned.log.dirs...>> <<files: cluster disks...>>
+run <<files: cordoned.log.dirs...>> <<full-disk: cluster disks>> <<full-disk: topics trim>>
 
 run <<schemas: orders-value/versions>>
 shows '"id":1'
