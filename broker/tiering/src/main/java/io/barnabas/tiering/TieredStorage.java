@@ -115,7 +115,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
         REMOTE_SEGMENT_LISTS,
         electionSignal,
         led::pauseNanos,
-        alwaysDue(led::processLedPartitions));
+        alwaysDue(led::claimAndOfferToUploaders));
     long taskNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
     tasks.start(
         "store-check",

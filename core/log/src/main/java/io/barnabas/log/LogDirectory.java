@@ -606,8 +606,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Schedules the removal of a deleted topic's set-aside folders. They are kept if a replica merely
-   * moves to another node.
+   * Schedules the removal of the folders that recovery or a truncation has set aside for a deleted
+   * topic. Stray folders are not affected. The folders are kept if a replica merely moves to
+   * another node.
    */
   public void deleteSetAsideFoldersOf(String topic) {
     services.schedule(0, () -> services.setAsideFolders().removeAllOf(topic));

@@ -112,13 +112,13 @@ public record Explanation(
      * Records missing information that could hide a problem. If there is any, the verdict is at
      * best "cannot tell".
      */
-    public Builder cannotTell(Collection<Unknown> gaps) {
+    public Builder addGapsThatPreventVerdict(Collection<Unknown> gaps) {
       mayHideProblem |= !gaps.isEmpty();
       return unknowns(gaps);
     }
 
-    public Builder cannotTell(Unknown.Reason reason, String sentence) {
-      return cannotTell(List.of(new Unknown(reason, sentence)));
+    public Builder addGapsThatPreventVerdict(Unknown.Reason reason, String sentence) {
+      return addGapsThatPreventVerdict(List.of(new Unknown(reason, sentence)));
     }
 
     /**

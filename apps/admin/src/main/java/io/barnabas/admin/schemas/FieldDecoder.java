@@ -108,7 +108,7 @@ public final class FieldDecoder {
    */
   private static Optional<Frame> frame(RecordPart part, byte[] field, Headers headers) {
     ByteBuffer payload = ByteBuffer.wrap(field);
-    Header header = headers.lastHeader(part.header());
+    Header header = headers.lastHeader(part.schemaIdHeaderName());
     boolean isInHeader = header != null && header.value() != null;
     ByteBuffer named = header != null && isInHeader ? ByteBuffer.wrap(header.value()) : payload;
     return SchemaId.read(named)

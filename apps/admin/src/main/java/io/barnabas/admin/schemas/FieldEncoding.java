@@ -80,7 +80,7 @@ public record FieldEncoding(
    */
   public void removeSchemaHeader(RecordPart part, Headers headers) {
     if (format == FieldFormat.SCHEMA) {
-      headers.remove(part.header());
+      headers.remove(part.schemaIdHeaderName());
     }
   }
 

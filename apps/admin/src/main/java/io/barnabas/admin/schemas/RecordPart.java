@@ -16,7 +16,7 @@ public enum RecordPart {
    * Returns the name of the record header in which newer serializers can put the schema ID, instead
    * of in the first bytes.
    */
-  String header() {
+  String schemaIdHeaderName() {
     return "__" + this + "_schema_id";
   }
 

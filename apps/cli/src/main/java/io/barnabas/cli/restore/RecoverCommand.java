@@ -79,8 +79,9 @@ public final class RecoverCommand implements Callable<Integer> {
         printOutcome(out, json(report, OptionalInt.empty()), text(report));
       } else {
         requireOtherControllersLost(report);
-        int founding = recovery.rebootstrap();
-        printOutcome(out, json(report, OptionalInt.of(founding)), outcome(report, founding));
+        int quorumGeneration = recovery.rebootstrap();
+        printOutcome(
+            out, json(report, OptionalInt.of(quorumGeneration)), outcome(report, quorumGeneration));
       }
       return 0;
     } catch (StartupException | IOException e) {
@@ -94,9 +95,9 @@ public final class RecoverCommand implements Callable<Integer> {
     out.show(outcome, () -> text.lines().forEach(out::line));
   }
 
-  private static String outcome(Report report, int founding) {
+  private static String outcome(Report report, int quorumGeneration) {
     return "The cluster %s has a new quorum with the metadata of node %s (generation %s).\n"
-            .formatted(report.clusterId(), report.nodeId(), founding)
+            .formatted(report.clusterId(), report.nodeId(), quorumGeneration)
         + "Start this node first, then the others: they join it, whatever is on their disks.";
   }
 
@@ -205,7 +206,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   private record Controller(int node, String address, boolean isReachable, boolean isEmpty) {}
 
-  private static Outcome json(Report it, OptionalInt founding) {
+  private static Outcome json(Report it, OptionalInt quorumGeneration) {
     List<Controller> controllers =
         it.others().stream()
             .map(each ->
@@ -225,6 +226,6 @@ public final class RecoverCommand implements Callable<Integer> {
         it.partitions(),
         it.elsewhere(),
         controllers,
-        founding);
+        quorumGeneration);
   }
 }

@@ -52,7 +52,7 @@ public final class NodeMetrics {
     addTrafficMetrics();
     addReplicaMetrics(replicas);
     addClusterMetrics(cluster);
-    addReplicationMetrics();
+    addReplicationByteCounters();
     addConversionMetrics();
     addFetchSessionMetrics();
     addMetadataErrorMetric();
@@ -121,7 +121,7 @@ public final class NodeMetrics {
             .byTopic(kind));
   }
 
-  private void addReplicationMetrics() {
+  private void addReplicationByteCounters() {
     String type = "BrokerTopicMetrics";
     addCounter(
         new KafkaName("server", type, "ReplicationBytesInPerSec"),

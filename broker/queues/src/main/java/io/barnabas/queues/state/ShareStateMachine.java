@@ -101,21 +101,21 @@ public final class ShareStateMachine
   @Override
   public CoordinatorDecision<ShareStates, Timer> onLoaded(
       ShareStates states, ClusterImage image, long nowMs) {
-    return dropDeletedTopics(states, topicId -> image.topicById(topicId).isEmpty());
+    return forgetDeletedTopicsInMemory(states, topicId -> image.topicById(topicId).isEmpty());
   }
 
   @Override
   public CoordinatorDecision<ShareStates, Timer> onTopicsDeleted(
       ShareStates states, Set<NamedTopic> topics, long nowMs) {
     Set<Uuid> ids = topics.stream().map(NamedTopic::id).collect(Collectors.toSet());
-    return dropDeletedTopics(states, ids::contains);
+    return forgetDeletedTopicsInMemory(states, ids::contains);
   }
 
   /**
    * Drops the share partitions of deleted topics from memory. No tombstones are needed, because
    * each load drops them again until a checkpoint omits them.
    */
-  private CoordinatorDecision<ShareStates, Timer> dropDeletedTopics(
+  private CoordinatorDecision<ShareStates, Timer> forgetDeletedTopicsInMemory(
       ShareStates states, Predicate<Uuid> isDeleted) {
     ShareStates rest = states;
     for (SharePartitionKey key : states.partitions().keySet()) {

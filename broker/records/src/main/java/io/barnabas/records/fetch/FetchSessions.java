@@ -104,7 +104,7 @@ final class FetchSessions {
       if (broker.isPresent() && !fetched.isEmpty() && ofBrokers.fits(broker.getAsInt(), size)) {
         FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
         openSessions.increment();
-        evictions.add(ofBrokers.add(broker.getAsInt(), session, fetched));
+        evictions.add(ofBrokers.addAndEvictOverlapping(broker.getAsInt(), session, fetched));
         return Optional.of(session);
       }
       if (fetched.isEmpty() || !evictToFit(size, nowMs)) {

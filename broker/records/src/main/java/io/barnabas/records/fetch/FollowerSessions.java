@@ -53,7 +53,7 @@ final class FollowerSessions {
   }
 
   /** Adds a new session with these partitions. Returns how many others it evicts. */
-  int add(int broker, FetchSession session, List<FetchedPartition> partitions) {
+  int addAndEvictOverlapping(int broker, FetchSession session, List<FetchedPartition> partitions) {
     List<FetchedPartition.Key> keys = partitions.stream().map(FetchedPartition::key).toList();
     for (FetchSession other : List.copyOf(of(broker))) {
       if (!other.partitions(keys).isEmpty()) {

@@ -39,7 +39,7 @@ public final class SharedStore implements AutoCloseable {
 
   /** Asks a broker whether its store has an object. */
   record StoreProbeQuery(String namespace, long probe) implements Query<Sighting> {
-    String key() {
+    String probeObjectKey() {
       return namespace + "/_meta/probe-" + HexFormat.of().toHexDigits(probe);
     }
   }
@@ -127,7 +127,7 @@ public final class SharedStore implements AutoCloseable {
     updateVerdict(failure);
     if (allowsUploads() && !asked.isEmpty() && !hasFailed) {
       probe = node.world().randomness().nextLong();
-      store.delete(query.key());
+      store.delete(query.probeObjectKey());
     }
   }
 
@@ -153,7 +153,7 @@ public final class SharedStore implements AutoCloseable {
    */
   private Optional<String> askAll(List<BrokerImage> asked, StoreProbeQuery query) {
     try {
-      store.put(query.key(), ByteBuffer.allocate(1));
+      store.put(query.probeObjectKey(), ByteBuffer.allocate(1));
     } catch (IOException e) {
       return Optional.of(StoreFailures.reason(e));
     }
@@ -211,7 +211,7 @@ public final class SharedStore implements AutoCloseable {
 
   private Sighting readProbe(StoreProbeQuery query) {
     try {
-      var _ = store.get(query.key(), 1);
+      var _ = store.get(query.probeObjectKey(), 1);
       return new Sighting(true);
     } catch (NoSuchFileException e) {
       return new Sighting(false);

@@ -33,15 +33,15 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The tiered partitions that this node leads. Each is claimed at its coordinator, and then handed
  * to the {@link Uploaders}. Clients wait for the claim, so the one thread that calls {@link
- * #processLedPartitions} never waits for the store or for another node. The other methods are
+ * #claimAndOfferToUploaders} never waits for the store or for another node. The other methods are
  * thread-safe.
  */
 public final class LedPartitions implements RemoteLog {
   private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * An action to run on the thread that calls {@link #processLedPartitions}, once a response for
-   * the partition has arrived.
+   * An action to run on the thread that calls {@link #claimAndOfferToUploaders}, once a response
+   * for the partition has arrived.
    */
   private record Step(LedPartition partition, Runnable action) {}
 
@@ -60,7 +60,7 @@ public final class LedPartitions implements RemoteLog {
   /**
    * Creates the object without any partitions.
    *
-   * @param wake requests a call of {@link #processLedPartitions}
+   * @param wake requests a call of {@link #claimAndOfferToUploaders}
    */
   public LedPartitions(
       TieringNode node,
@@ -110,7 +110,7 @@ public final class LedPartitions implements RemoteLog {
     return partitions.values().stream().filter(LedPartition::isLed).toList();
   }
 
-  /** Returns the time after which {@link #processLedPartitions} must be called again. */
+  /** Returns the time after which {@link #claimAndOfferToUploaders} must be called again. */
   public long pauseNanos() {
     return pauseNanos;
   }
@@ -119,7 +119,7 @@ public final class LedPartitions implements RemoteLog {
    * Updates the set of tiered partitions that this node leads, claims new ones at their
    * coordinators, and offers claimed ones to the uploaders.
    */
-  public void processLedPartitions() {
+  public void claimAndOfferToUploaders() {
     pauseNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
     updateLedPartitions();
     for (Step step = steps.poll(); step != null; step = steps.poll()) {

@@ -118,7 +118,7 @@ final class JournalSpaceManager {
       work.pause(Math.max(0, idleNanos - world.clock().nanoTime()));
       if (idleNanos - world.clock().nanoTime() <= 0) {
         logs.get().stream().filter(JournalledLog::pollIdle).forEach(this::fsync);
-        checkpoint();
+        writeCheckpointFile();
         idleNanos = world.clock().nanoTime() + IDLE_NANOS;
       }
       addFilesIfNeeded();
@@ -157,7 +157,7 @@ final class JournalSpaceManager {
     }
   }
 
-  private void checkpoint() {
+  private void writeCheckpointFile() {
     try {
       if (!work.isClosed()) {
         files.writeCheckpoint(ring.size(), ring.newestRound());
@@ -178,7 +178,7 @@ final class JournalSpaceManager {
       spaceFreed.wake();
       // The journal needs two files, because the file that is being written is never freed.
       if (ring.size() > 1) {
-        checkpoint();
+        writeCheckpointFile();
         ready = true;
       }
       world.tasks().of(LogDeclarations.JOURNAL_FILES).succeeded(files.directory().toString());

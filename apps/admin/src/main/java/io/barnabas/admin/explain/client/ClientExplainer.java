@@ -113,7 +113,7 @@ public final class ClientExplainer {
       Explanation.Builder explanation, Responses<ClientsReport> responses, ClientsView view) {
     explanation.unknowns(Unknown.of(responses.missing()));
     if (lacksTooManyReports(responses)) {
-      explanation.cannotTell(Unknown.of(responses.missing()));
+      explanation.addGapsThatPreventVerdict(Unknown.of(responses.missing()));
     }
     if (view.ownOnly()) {
       explanation.unknown(

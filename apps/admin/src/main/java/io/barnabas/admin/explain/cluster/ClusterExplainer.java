@@ -129,7 +129,8 @@ public final class ClusterExplainer {
       // Perhaps only this machine cannot reach the node. Its gap makes the verdict "cannot tell".
       boolean isOnlySilent = finding.is(ClusterCause.NODE_SILENT) && view.showsNoProblem();
       if (finding.is(ClusterCause.NO_ACTIVE_CONTROLLER) && isQuorumMerelySlow(view)) {
-        out.cannotTell(Unknown.Reason.NO_RESPONSE, "The quorum was not described in time.");
+        out.addGapsThatPreventVerdict(
+            Unknown.Reason.NO_RESPONSE, "The quorum was not described in time.");
       } else {
         out.finding(isOnlySilent ? finding.withSeverity(Severity.NOTE) : finding);
       }
@@ -219,7 +220,7 @@ public final class ClusterExplainer {
     out.addGaps(brokers.gaps(missing));
     for (int id : view.late()) {
       if (concerns.test(id) && missing.stream().noneMatch(it -> it.node() == id && it.isSilent())) {
-        out.cannotTell(
+        out.addGapsThatPreventVerdict(
             Unknown.Reason.NO_RESPONSE, "Node %s did not report its state in time.".formatted(id));
       }
     }

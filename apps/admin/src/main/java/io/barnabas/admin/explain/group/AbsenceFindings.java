@@ -121,7 +121,7 @@ final class AbsenceFindings {
     boolean isRecent = evidence.nowMs() - lastCommitMs(evidence) < GroupThresholds.RARE_COMMIT_MS;
     return isLastCommitByNonMember(evidence)
         && evidence.partitionsWithUnreadRecords().stream()
-            .filter(it -> it.waitedMs() >= GroupThresholds.STUCK_MS)
+            .filter(it -> it.recordsWaitedForCommitMs() >= GroupThresholds.STUCK_MS)
             .allMatch(
                 it -> it.hasCourse(Course.EXPECTED) || (isRecent && !it.hasCourse(Course.OVERDUE)));
   }

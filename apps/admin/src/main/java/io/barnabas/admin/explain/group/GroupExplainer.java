@@ -84,19 +84,20 @@ public final class GroupExplainer {
     List<Finding> findings = findings(evidence);
     explanation.findings(findings);
     if (group.report().isEmpty()) {
-      explanation.cannotTell(
+      explanation.addGapsThatPreventVerdict(
           Unknown.Reason.NO_HISTORY,
           "Without the coordinator's report, rebalances and a growing lag cannot be seen.");
     } else if (group.members().isEmpty()
         && group.partitions().stream().allMatch(it -> it.committed().isEmpty())) {
-      explanation.cannotTell(
+      explanation.addGapsThatPreventVerdict(
           Unknown.Reason.NO_HISTORY,
           "The group has neither members nor offsets, so nothing shows whether records wait for"
               + " it.");
     } else if (group.queue().isEmpty() && findings.stream().noneMatch(Finding::isProblem)) {
-      explanation.cannotTell(CrashLoopFindings.unclearProgressGap(evidence).stream().toList());
+      explanation.addGapsThatPreventVerdict(
+          CrashLoopFindings.unclearProgressGap(evidence).stream().toList());
       if (findings.stream().noneMatch(GroupExplainer::explainsLag)) {
-        explanation.cannotTell(StuckFindings.unclearProgressGaps(evidence));
+        explanation.addGapsThatPreventVerdict(StuckFindings.unclearProgressGaps(evidence));
       }
     }
     addHistory(explanation, group.group(), evidence.events(), evidence.nowMs());
@@ -180,7 +181,7 @@ public final class GroupExplainer {
         .ifPresentOrElse(
             report -> addHistory(explanation, name, report.events(), nowMs),
             () ->
-                explanation.cannotTell(
+                explanation.addGapsThatPreventVerdict(
                     Unknown.Reason.NO_HISTORY, "No coordinator reported the group's history."));
     return explanation.build();
   }
@@ -219,7 +220,8 @@ public final class GroupExplainer {
     explanation.fact(GroupWords.summary(group) + ".").unknowns(Unknown.of(group.missing()));
     group.queue().map(GroupWords::describeUnfinishedRecords).ifPresent(explanation::fact);
     if (group.queue().filter(queue -> !queue.isComplete()).isPresent()) {
-      explanation.cannotTell(Unknown.Reason.NO_RESPONSE, GroupWords.INCOMPLETE_QUEUE);
+      explanation.addGapsThatPreventVerdict(
+          Unknown.Reason.NO_RESPONSE, GroupWords.INCOMPLETE_QUEUE);
     }
     GroupWords.describeRecordsWithoutCommit(group).ifPresent(explanation::fact);
     if (group.lagMs().orElse(0) > 0) {

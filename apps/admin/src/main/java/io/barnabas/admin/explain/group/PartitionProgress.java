@@ -96,7 +96,7 @@ final class PartitionProgress {
    * Returns how long records have waited for a commit, counted at most from the last change of
    * members, because a new owner needs time for its first commit.
    */
-  long waitedMs() {
+  long recordsWaitedForCommitMs() {
     return nowMs - Math.max(sinceMs(), evidence.membersChangedMs());
   }
 
@@ -166,7 +166,7 @@ final class PartitionProgress {
 
   State state() {
     FetchProgress reading = fetchProgress();
-    if (waitedMs() < GroupThresholds.STUCK_MS) {
+    if (recordsWaitedForCommitMs() < GroupThresholds.STUCK_MS) {
       return isLeftBehind(reading) && !mayWaitItsTurn() ? State.STUCK : State.FINE;
     }
     boolean isAlive = backlog.filter(Backlog::isAlive).isPresent();
@@ -217,7 +217,7 @@ final class PartitionProgress {
    * fewer records arrive.
    */
   private State stateWhilePolling() {
-    return hasCourse(Course.OVERDUE) && waitedMs() >= GroupThresholds.RARE_COMMIT_MS
+    return hasCourse(Course.OVERDUE) && recordsWaitedForCommitMs() >= GroupThresholds.RARE_COMMIT_MS
         ? State.STUCK
         : State.FINE;
   }

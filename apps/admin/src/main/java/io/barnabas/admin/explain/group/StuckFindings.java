@@ -118,7 +118,7 @@ final class StuckFindings {
           "Records of %s have waited %s for a commit. %s"
               .formatted(
                   names(unclear),
-                  Amounts.duration(worst.waitedMs()),
+                  Amounts.duration(worst.recordsWaitedForCommitMs()),
                   describeUnclearProgress(worst));
       return List.of(new Unknown(Unknown.Reason.NO_HISTORY, sentence));
     }
@@ -170,7 +170,9 @@ final class StuckFindings {
   static Optional<Finding> rareCommits(GroupEvidence evidence) {
     List<PartitionProgress> fetched =
         evidence.partitionsWithUnreadRecords().stream()
-            .filter(it -> it.partition().committed().isPresent() && it.waitedMs() >= BEHIND_MS)
+            .filter(it ->
+                it.partition().committed().isPresent()
+                    && it.recordsWaitedForCommitMs() >= BEHIND_MS)
             .filter(it -> it.fetchProgress() == PartitionProgress.FetchProgress.KEEPS_UP)
             .filter(it ->
                 it.state() == PartitionProgress.State.FINE
