@@ -34,6 +34,9 @@ public final class Damage implements SimulatedFeature {
 
   public static final String ON_SEVERAL_NODES = "damage on several nodes";
 
+  /** The choice that a shortened log always ends below its checkpointed high watermark. */
+  public static final String BELOW_CHECKPOINT = "logs end below their checkpoint";
+
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
 
   /**
@@ -66,8 +69,7 @@ public final class Damage implements SimulatedFeature {
     isScattered = run.plan().has(ON_SEVERAL_NODES, 40);
     if (!isScattered) {
       // Only another replica reveals that a disk has lost its newest records, and any fault may
-      // keep
-      // that one away for longer than the default.
+      // keep that one away for longer than the default.
       nodes.set("replica.comparison.wait.ms", "600000");
       if (run.has(Jbod.NAME)) {
         // A replica on a failed disk is no longer eligible, so it could not replace a lost folder.
@@ -168,7 +170,8 @@ public final class Damage implements SimulatedFeature {
 
   /** Above the checkpointed high watermark, nothing on the node shows that loss. */
   private boolean shorten(ReplicaFiles files) throws IOException {
-    long below = run.below(2) == 0 ? files.checkpointed(HIGH_WATERMARKS) : Long.MAX_VALUE;
+    long below =
+        run.plan().has(BELOW_CHECKPOINT, 50) ? files.checkpointed(HIGH_WATERMARKS) : Long.MAX_VALUE;
     List<FileBatch> batches =
         FileBatch.allOf(files).stream().filter(it -> it.baseOffset() < below).toList();
     if (batches.isEmpty() || !isCheckpointed(files)) {

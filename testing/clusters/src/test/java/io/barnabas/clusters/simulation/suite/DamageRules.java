@@ -11,6 +11,7 @@ import io.barnabas.replica.ReplicationState;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The {@link SafetyRules} of damaged files, and of telling a slow node from a dead one. */
 final class DamageRules {
@@ -20,23 +21,24 @@ final class DamageRules {
     return List.of(
         ofDamage(
             "A replica whose folder is gone does not lead",
+            emptyLogForLostFolder().and(noComparisonAfterCrash()),
             "lose a folder",
-            emptyLogForLostFolder()),
+            "!lose the end of a log"),
         ofDamage(
             "A log that ends below its checkpointed high watermark is not taken for torn",
+            Mutation.replace(LogTail.class, "end.endOffset() < evidence.highWatermark()", "false")
+                .and(noComparisonAfterCrash()),
             "lose the end of a log",
-            Mutation.replace(LogTail.class, "end.endOffset() < evidence.highWatermark()", "false")),
+            Damage.BELOW_CHECKPOINT),
         ofDamage(
             "No leader appends behind a batch of a later epoch",
-            "flip a bit of an epoch",
-            believedEpoch()),
+            believedEpoch(),
+            "flip a bit of an epoch"),
         ofDamage(
             "Crashed replicas are compared before one of them leads",
+            noComparisonAfterCrash(),
             "lose the end of a log",
-            Mutation.replace(
-                Elections.class,
-                "restart.crashed() && ReleaseLevels.hasReplicaHealth(image)",
-                "false")),
+            "!" + Damage.BELOW_CHECKPOINT),
         SimulatedBugs.rule(
             "The last in-sync replica takes what it cannot read from the others",
             SafetyRules.LOSS + "|" + SafetyRules.ANY,
@@ -56,20 +58,27 @@ final class DamageRules {
             "late responses"));
   }
 
-  private static SafetyRule ofDamage(String text, String action, Mutation bug) {
+  private static SafetyRule ofDamage(String text, Mutation bug, String... more) {
     String signs = SafetyRules.LOSS + "|" + SafetyRules.ANY;
-    // A follower that has more would otherwise make the leader give way.
-    Mutation unwarned = Mutation.replaceBody(Replica.class, "checkAgainstFollower", "");
+    String[] hints =
+        Stream.concat(Stream.of("!" + Damage.ON_SEVERAL_NODES, "no journal"), Stream.of(more))
+            .toArray(String[]::new);
     return SimulatedBugs.rule(
-        text,
-        signs,
-        bug.and(unwarned),
-        "!features",
-        "!verdict",
-        "damage",
-        "!" + Damage.ON_SEVERAL_NODES,
-        "no journal",
-        action);
+        text, signs, bug.and(noProofFromFollowers()), SimulatedBugs.only(Damage.NAME, hints));
+  }
+
+  /**
+   * Lets a crashed replica lead without a comparison of the logs. The comparison would elect the
+   * longest log, and so hide other bugs that lose the end of one replica.
+   */
+  static Mutation noComparisonAfterCrash() {
+    return Mutation.replace(
+        Elections.class, "restart.crashed() && ReleaseLevels.hasReplicaHealth(image)", "false");
+  }
+
+  /** Lets a leader continue although a follower proves that it has lost acknowledged records. */
+  static Mutation noProofFromFollowers() {
+    return Mutation.replaceBody(Replica.class, "checkAgainstFollower", "");
   }
 
   private static Mutation emptyLogForLostFolder() {

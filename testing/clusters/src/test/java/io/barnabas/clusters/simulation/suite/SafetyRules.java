@@ -125,7 +125,9 @@ final class SafetyRules {
             "A follower tells its leader only of what is on its disk",
             "fetch",
             LOSS,
-            followerThatDoesNotFsync(),
+            followerThatDoesNotFsync()
+                .and(DamageRules.noComparisonAfterCrash())
+                .and(DamageRules.noProofFromFollowers()),
             "slow fsyncs",
             "no journal",
             "crash behind",
