@@ -92,15 +92,13 @@ class TransactionHandlersTest {
     DataNode.with(
         world,
         node -> {
+          var quotas = new Quotas(node.world.clock(), node::image);
+          var verifier = new TransactionVerifier(node.world, node.coordinator);
+          var limits = new FetchLimits(1 << 20, 10, "PLAINTEXT"::equals, true);
+          var checks = ProduceChecks.NONE;
           node.install(
               new RecordsFeature(
-                  node.world,
-                  node::image,
-                  node.replicas,
-                  new Quotas(node.world.clock(), node::image),
-                  new TransactionVerifier(node.world, node.coordinator),
-                  new FetchLimits(1 << 20, 10, "PLAINTEXT"::equals, true),
-                  ProduceChecks.NONE));
+                  node.world, node::image, node.replicas, quotas, verifier, limits, checks));
           body.run(node);
         });
   }
