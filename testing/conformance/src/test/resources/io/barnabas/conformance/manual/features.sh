@@ -7,23 +7,27 @@ serve node "./barnabas start node.properties $store"
 ./barnabas topics create big orders --partitions 2
 run <<files: cordoned.log.dirs...>> <<full-disk: cluster disks>> <<full-disk: topics trim>>
 
-run <<schemas: orders-value/versions>>
-shows '"id":1'
-run <<schemas: defaultMetadata>> <<schemas: 8081/unsupported>>
-shows '"count":0'
-curl --silent -X DELETE localhost:8081/subjects/orders-value
-order='{"type":"record","name":"Order","fields":[{"name":"id","type":"long"},{"name":"placed","type":{"type":"long","logicalType":"timestamp-millis"}}%s]}'
-printf "$order" '' >first.avsc
-printf "$order" ',{"name":"note","type":["null","string"],"default":null}' >order.avsc
+run <<schemas: > v1.avsc...>>
+shows 'version 1 of orders-value'
+run <<schemas: > bad.avsc>>
+exits 1 <<schemas: check orders-value bad.avsc>>
+shows READER_FIELD_MISSING_DEFAULT_VALUE
+run <<schemas: > v2.avsc...>>
+shows '"name": "note"'
+run <<schemas: notes-value/versions>>
+shows '"id":3'
 echo 'syntax = "proto3"; message Money { int64 cents = 1; }' >money.proto
 echo 'syntax = "proto3"; import "money.proto"; message Payment { Money amount = 1; }' >payment.proto
-./barnabas schemas register orders-value first.avsc
 ./barnabas schemas register money money.proto
-run <<schemas: schemas check...>> <<schemas: value.schema.validation>> <<schemas: --encode>> <<schemas: --decode>>
-shows '"placed":"2026-11-21T13:00:00Z"'
-run <<schemas: READWRITE>>
+run <<schemas: --reference>> <<schemas: FULL>>
+shows '"compatibility":"FULL"'
+run <<schema-records: value.schema.validation>> <<schema-records: --encode...>>
+shows '"note":"gift"'
+run <<schema-contracts: defaultMetadata>> <<move-schemas: 8081/unsupported>>
+shows '"count":0'
+run <<move-schemas: READWRITE>>
 shows '"mode":"READWRITE"'
-run <<schemas: protection.enable...>>
+run <<schema-registry: protection.enable...>>
 
 run <<tiering: topics create events>>
 await grep -rq local.retention.ms store
