@@ -108,7 +108,7 @@ final class OffsetCommits {
 
   /**
    * Splits one topic of an offset commit. Partitions that exist and are authorized are added to
-   * {@code known}, and an error for each other partition is added to {@code unknown}.
+   * {@code accepted}, and an error for each other partition is added to {@code rejected}.
    */
   private static void splitAcceptedAndRefused(
       OffsetCommitRequestTopic topic,

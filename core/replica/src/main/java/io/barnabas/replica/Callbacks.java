@@ -43,7 +43,7 @@ final class Callbacks {
     try {
       callback.run();
     } catch (RuntimeException e) {
-      LOG.error("Bug: a callback for {} failed", id, e);
+      LOG.error("A defect: a callback for {} failed", id, e);
     }
   }
 }

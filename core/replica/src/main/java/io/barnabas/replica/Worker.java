@@ -74,7 +74,7 @@ public final class Worker {
           } catch (RuntimeException | Error e) {
             Defects.rethrowIfFatal(e);
             if (!isStopping()) {
-              LOG.error("Bug: a delayed task of a data directory failed", e);
+              LOG.error("A defect: a delayed task of a data directory failed", e);
             }
           }
         });

@@ -42,8 +42,8 @@ public record Rebalance(
       List<String> reasons) {}
 
   /**
-   * Computes a balancing plan that moves at most {@code most} partitions, without changing the
-   * cluster.
+   * Computes a balancing plan that moves at most {@code maxPartitions} partitions, without changing
+   * the cluster.
    */
   public static Rebalance plan(MoveExecutor executor, int maxPartitions) {
     BalanceInput input = executor.readBalanceInput();
@@ -84,7 +84,7 @@ public record Rebalance(
 
   /**
    * Executes the plan, and blocks until its moves have completed. If the moves must be planned
-   * again, at most {@code most} partitions are chosen.
+   * again, at most {@code maxPartitions} partitions are chosen.
    */
   public Rebalance execute(MoveExecutor executor, int maxPartitions) {
     executor.run(

@@ -31,7 +31,7 @@ public final class LogVerification {
   }
 
   /**
-   * Verifies about {@code mostBytes} of batches from an offset on, and returns the offset at which
+   * Verifies about {@code maxBytes} of batches from an offset on, and returns the offset at which
    * to continue. A mismatch marks the log as corrupt.
    */
   public long verify(long fromOffset, int maxBytes) throws CorruptLogException {

@@ -25,7 +25,7 @@ public final class SegmentFiles {
 
   private SegmentFiles() {}
 
-  /** Deletes all files of a segment at once. */
+  /** Deletes all files of a segment without a delay, one after the other. */
   public static void delete(Disk disk, Path folder, long baseOffset) throws IOException {
     for (String suffix : SEGMENT_SUFFIXES) {
       disk.delete(folder.resolve(Segment.name(baseOffset, suffix)));

@@ -53,7 +53,7 @@ public final class ShareGroupSettings {
   private static final long MAX_AGE_MS = Duration.ofDays(3_650).toMillis();
 
   /**
-   * The group settings that were introduced with share groups. Controllers of earlier releases
+   * The group settings that need the feature level of share groups. Controllers of earlier releases
    * refuse every change of a group that has one of them.
    */
   private static final List<String> NEWER =

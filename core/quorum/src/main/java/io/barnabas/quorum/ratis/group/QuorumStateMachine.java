@@ -196,7 +196,7 @@ final class QuorumStateMachine extends BaseStateMachine {
   public long takeSnapshot() throws IOException {
     TermIndex applied = getLastAppliedTermIndex();
     if (index > reporter.index()) {
-      throw new IOException("Entry %s is not told yet".formatted(index));
+      throw new IOException("Entry %s has not been passed to the listener yet".formatted(index));
     }
     if (index < reporter.index()) {
       // Ratis was restarted and is still replaying, so the listener's state is ahead of this index.
