@@ -41,6 +41,9 @@ import org.junit.jupiter.api.Test;
 
 /** The way of a query through the pipeline, with operations that the test controls. */
 class ReportTransportTest {
+  /** The queries that one user may have in progress. The rest of the 64 is kept for other users. */
+  private static final int QUERIES_PER_USER = 48;
+
   private record Text(String text) {}
 
   private record Repeat(int times) implements Query<Text> {}
@@ -203,7 +206,8 @@ class ReportTransportTest {
                             begun.incrementAndGet();
                             return gate.join();
                           })));
-      List<FakeCall> open = Stream.generate(() -> fixture.send(new Repeat(1))).limit(64).toList();
+      List<FakeCall> open =
+          Stream.generate(() -> fixture.send(new Repeat(1))).limit(QUERIES_PER_USER).toList();
       assertThat(error(fixture.send(new Repeat(1)))).isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
       assertThat(error(fixture.send(new DescribeClusterRequestData()))).isEqualTo(Errors.NONE);
       assertThat(open).allMatch(FakeCall::isHeld);
@@ -246,7 +250,7 @@ class ReportTransportTest {
               });
       Fixture fixture = Fixture.of(node, () -> List.of(operation));
       List<FakeCall> open =
-          Stream.generate(() -> fixture.send(new LargeQuery())).limit(64).toList();
+          Stream.generate(() -> fixture.send(new LargeQuery())).limit(QUERIES_PER_USER).toList();
       assertThat(open).allMatch(call -> error(call) == Errors.NONE);
       assertThat(most).hasValue(2);
     });
