@@ -106,8 +106,12 @@ record RehearsedClients(String bootstrap, Path directory) {
    * to recover. Used only when training for a node.
    */
   boolean produceToManyPartitions() throws IOException {
+    // On a busy disk, creating so many logs takes longer than the commands' default time limits.
+    String limits = "request.timeout.ms=300000\ndefault.api.timeout.ms=300000\n";
+    String config = Files.writeString(directory.resolve("limits"), limits).toString();
+    String partitions = Integer.toString(MANY_PARTITIONS);
     return run(
-        List.of("topics", "create", "wide", "-p", Integer.toString(MANY_PARTITIONS)),
+        List.of("topics", "create", "wide", "-p", partitions, "--client-config", config),
         List.of("produce", "wide", writeInputFile(), "-k", ":"));
   }
 
