@@ -133,7 +133,9 @@ class TieringPaceTest {
           cluster.bucket().hold((method, prefix) -> method.equals("list") && prefix.isEmpty());
           var slow = OperationFields.toDescribeClusterRequest(new RestoreQuery());
           for (int i = 0; i < REPORT_PLACES; i++) {
-            new Client(cluster, "watcher").tell(coordinator, ApiKeys.DESCRIBE_CLUSTER, 2, slow);
+            // One user cannot take all places, so each query comes from another host.
+            new Client(cluster, "watcher-" + i)
+                .tell(coordinator, ApiKeys.DESCRIBE_CLUSTER, 2, slow);
           }
 
           cluster
