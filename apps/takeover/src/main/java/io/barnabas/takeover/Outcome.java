@@ -11,6 +11,7 @@ import java.util.function.ToLongFunction;
 /**
  * The result of a takeover step (check, plan or apply). If there are obstacles, the step has
  * changed nothing.
+ *
  * @param cluster empty if Kafka's metadata could not be read
  * @param node empty if the node's directories were not read
  */
@@ -18,6 +19,7 @@ public record Outcome(
     List<String> obstacles, List<String> notes, Optional<Cluster> cluster, Optional<Work> node) {
   /**
    * A summary of the metadata that a takeover plan carries over from Kafka.
+   *
    * @param plan the plan's name
    * @param position the last change of Kafka's metadata, in words
    */
@@ -50,10 +52,11 @@ public record Outcome(
 
   /**
    * An estimate of the work and the downtime that the takeover of one node needs.
+   *
    * @param rewrittenBytes the size after conversion of the segments with the message formats v0 and
-   * v1
+   *     v1
    * @param pauseMs a rough forecast for an SSD, from the end of Kafka's process until the node
-   * serves
+   *     serves
    */
   public record Work(
       int nodeId, int replicas, long linkedBytes, long rewrittenBytes, long pauseMs) {

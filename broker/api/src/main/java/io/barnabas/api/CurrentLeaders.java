@@ -16,9 +16,10 @@ import org.apache.kafka.common.Uuid;
 public final class CurrentLeaders {
   /**
    * A partition's leader according to the cluster metadata.
+   *
    * @param id -1 if the partition has no leader
    * @param epoch -1 if the partition is unknown, or if its leader refuses requests because of a
-   * hung disk
+   *     hung disk
    * @param endpoint the leader's address on the listener that the client uses
    */
   public record Leader(
@@ -31,6 +32,7 @@ public final class CurrentLeaders {
 
   /**
    * Creates a lookup that reads leaders from the newest metadata image.
+   *
    * @param images returns the newest image without blocking
    * @param absent tells which brokers must not be reported as leaders, even if the image names them
    */

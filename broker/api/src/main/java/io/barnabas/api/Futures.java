@@ -27,6 +27,7 @@ public final class Futures {
   /**
    * Returns a future with the outcome of the given one, or with a {@link TimeoutException} if the
    * timeout passes first. The underlying work is not cancelled.
+   *
    * @param timeoutMs zero or less times out at once
    */
   public static <A> CompletableFuture<A> within(

@@ -25,8 +25,9 @@ public final class MetadataWriter {
 
   /**
    * Creates a writer that submits commands to the given controller.
+   *
    * @param reconciled supplies a future that completes when this node's replicas match the newest
-   * metadata image
+   *     metadata image
    */
   public MetadataWriter(
       World world, Controller controller, Supplier<CompletableFuture<Void>> reconciled) {
@@ -37,8 +38,9 @@ public final class MetadataWriter {
 
   /**
    * Submits a metadata command without waiting for this node's replicas to reflect it.
+   *
    * @return a future that fails after {@link #DEFAULT_TIMEOUT_MS}; the change may still be made
-   * later
+   *     later
    */
   public <A> CompletableFuture<A> submit(Command<A> command) {
     return Futures.within(world, DEFAULT_TIMEOUT_MS, controller.submit(command));
@@ -48,6 +50,7 @@ public final class MetadataWriter {
    * Submits a command, then waits until this node's replicas match the new metadata image. That
    * wait is skipped if nothing has changed, because the node may still be recovering its
    * partitions.
+   *
    * @param error extracts the error code from the result for one item
    * @param timeoutMs the future fails after this time; the change may still be made later
    */

@@ -14,10 +14,11 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 /**
  * Declares a request that Kafka's protocol lacks, and how the request pipeline treats it. The
  * request travels in tagged fields of a Kafka request, which is called its carrier.
+ *
  * @param request the request's class, which defines its name, version and response type
  * @param isForwarded true if the active controller serves it; false if the receiving node does
  * @param auditor lists the changes from the carrier's request and response; empty if the operation
- * is not audited
+ *     is not audited
  */
 public record Operation(
     Class<?> request,

@@ -8,9 +8,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * An API's handler, with the steps that the request pipeline runs before it.
+ *
  * @param auditor empty if the pipeline does not audit the requests
  * @param arrival wraps the handler on the node that holds the client's connection, before any
- * forwarding
+ *     forwarding
  */
 public record Route<Q extends ApiMessage>(
     ApiHandler<Q> handler,

@@ -22,6 +22,7 @@ final class DeferredFsyncWarning {
 
   /**
    * Creates a warning that has not been logged yet.
+   *
    * @param defaults returns this node's defaults for topic settings, as of an image
    */
   DeferredFsyncWarning(Function<ClusterImage, Map<String, String>> defaults) {

@@ -22,6 +22,7 @@ final class MetadataCatchUp {
   /**
    * Waits until the node has applied all committed metadata, and checks that its release supports
    * the cluster's feature levels.
+   *
    * @param ended completes when the node has failed or is closed
    * @throws StartupException if that happens first, or if a feature level is unsupported
    */

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * The parts of a running node that the console and the metrics read.
+ *
  * @param groups the group coordinator
  * @param overduePartitions for each group, the number of partitions whose offset commit is overdue
  * @param queuePositions the positions of the share partitions that this node coordinates

@@ -15,6 +15,7 @@ public interface QuorumFactory {
   /**
    * Opens this node's member of the quorum without starting it. May block until enough other nodes
    * run to determine the cluster ID. Must run on a platform thread.
+   *
    * @param identity the identity of the metadata directory
    * @throws IOException with a message for the operator
    * @throws StartupException if the data directory does not fit the settings

@@ -10,17 +10,18 @@ import org.apache.kafka.common.config.ConfigDef.ValidList;
 
 /**
  * The settings that determine a node's roles and how it reaches its cluster. Immutable.
+ *
  * @param voters the initial controllers, ordered by ID; empty on a standalone node, or if bootstrap
- * servers are given instead
+ *     servers are given instead
  * @param bootstrapServers the addresses of controllers whose IDs the settings do not give
  * @param autoJoins whether a controller adds itself to the voters
  * @param quorumListener the controller listener; empty on a standalone node, and on a broker
- * without one
+ *     without one
  * @param quorumAddress the advertised address of the controller listener
  * @param interBrokerListener the listener for requests between nodes; {@code
- * ControllerEndpoints.CONTROLLER_LISTENER} on a controller without other listeners
+ *     ControllerEndpoints.CONTROLLER_LISTENER} on a controller without other listeners
  * @param electionTimeoutMs how long voters wait without contact from the leader before they start
- * an election
+ *     an election
  * @param snapshotBytes the bytes of metadata records after which a new snapshot is taken
  */
 public record ClusterSettings(

@@ -2,6 +2,7 @@ package io.barnabas.settings;
 
 /**
  * How the node treats one setting that an operator has given.
+ *
  * @param name the name as the operator wrote it
  * @param sentence a remark for the operator; empty for most settings that are in use
  */

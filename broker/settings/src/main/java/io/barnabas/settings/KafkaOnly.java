@@ -38,8 +38,9 @@ public final class KafkaOnly {
 
   /**
    * A group of Kafka-only settings that are treated alike.
+   *
    * @param isReliedOn whether they enable a feature that Barnabas lacks, so that only their
-   * defaults are accepted
+   *     defaults are accepted
    * @param sentence the remark for the operator
    * @param rows a table with one line for each setting
    */

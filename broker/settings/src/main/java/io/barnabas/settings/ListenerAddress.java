@@ -8,6 +8,7 @@ import org.apache.kafka.common.config.ConfigException;
 
 /**
  * An address that a node listens on or advertises.
+ *
  * @param name the listener's name, in capitals
  * @param host a host name or IP address; empty for all interfaces
  * @param port 0 for any free port

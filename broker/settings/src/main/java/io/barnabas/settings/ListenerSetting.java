@@ -8,6 +8,7 @@ import java.util.Optional;
  * The parsed name of a setting that applies to one listener, as in Kafka: {@code
  * listener.name.<listener>.<setting>}, or {@code listener.name.<listener>.<mechanism>.<setting>}
  * for one SASL mechanism.
+ *
  * @param listener the listener's name as the operator wrote it
  */
 record ListenerSetting(String listener, Setting<?> setting) {

@@ -161,8 +161,9 @@ public final class LiveSettings {
 
   /**
    * A setting that was given at startup, and that a dynamic setting overrides.
+   *
    * @param isOfAllNodes whether the dynamic setting applies to all nodes, rather than only to this
-   * one
+   *     one
    */
   public record Overridden(String name, String value, String atStart, boolean isOfAllNodes) {}
 

@@ -35,6 +35,7 @@ public final class Setting<T> {
 
   /**
    * The topic setting whose default a node setting supplies.
+   *
    * @param unit the time unit of the node setting, if its value must be converted to milliseconds
    */
   record TopicDefault(String name, Optional<TimeUnit> unit) {}

@@ -74,6 +74,7 @@ public final class SettingCatalog {
 
   /**
    * Parses and validates the given settings. All others get their defaults.
+   *
    * @throws SettingsException listing all settings that prevent startup
    */
   public NodeSettings parse(Map<String, String> given) throws SettingsException {

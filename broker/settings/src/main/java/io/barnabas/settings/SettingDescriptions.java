@@ -19,6 +19,7 @@ public final class SettingDescriptions {
 
   /**
    * Describes one setting of a node for DescribeConfigs.
+   *
    * @param value empty if the setting has neither a value nor a default, or if it is a password
    * @param defaultValue empty if the setting has no default
    * @param isGiven whether the operator has given the value

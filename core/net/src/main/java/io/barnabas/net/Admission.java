@@ -38,6 +38,7 @@ public interface Admission {
 
   /**
    * Returns the client's permissions under the current ACLs.
+   *
    * @param api the API of the request that needs the permissions
    */
   Access access(Client client, ApiKeys api);

@@ -25,9 +25,10 @@ public final class ErrorResponses {
 
   /**
    * Builds the error response to a request that was already parsed successfully once.
+   *
    * @param request the request with its header, from the buffer's position to its limit
    * @return empty if the client expects no response, or if Kafka's library rejects the request's
-   * values. Kafka sends no response in these cases either.
+   *     values. Kafka sends no response in these cases either.
    */
   public static Optional<ApiMessage> of(ByteBuffer request, Errors error) {
     ByteBuffer body = request.duplicate();

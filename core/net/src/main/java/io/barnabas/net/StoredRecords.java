@@ -16,6 +16,7 @@ public final class StoredRecords implements BaseRecords, AutoCloseable {
 
   /**
    * Wraps file regions whose files stay open until {@link #close}.
+   *
    * @param release releases the files; must be safe to run twice
    */
   public StoredRecords(List<FileRegion> regions, int sizeBytes, Runnable release) {

@@ -45,8 +45,9 @@ record EntryFrame(long firstIndex, List<byte[]> entries) {
   /**
    * Returns the total length in bytes of the frame that starts with this header, including the
    * header.
+   *
    * @return empty if the bytes are not a frame header, or if the frame would be longer than {@code
-   * most}
+   *     most}
    */
   static Optional<Integer> length(ByteBuffer header, long most) {
     if (header.remaining() < HEADER_BYTES || header.getInt(header.position()) != MAGIC) {

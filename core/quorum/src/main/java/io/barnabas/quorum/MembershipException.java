@@ -22,6 +22,7 @@ public final class MembershipException extends IOException {
 
   /**
    * Creates the exception for a refused change of the quorum's members.
+   *
    * @param message one sentence for the operator
    */
   public MembershipException(Reason reason, String message) {

@@ -2,11 +2,12 @@ package io.barnabas.quorum;
 
 /**
  * The limits for the metadata log of a {@link SingleNodeQuorum}.
+ *
  * @param snapshotAfterBytes a snapshot is taken and a new log file started once the log is larger
- * than both this and the last snapshot
+ *     than both this and the last snapshot
  * @param maxEntryBytes a longer entry is refused
  * @param maxQueuedEntries the maximum number of entries that wait to be written; further ones are
- * refused
+ *     refused
  */
 public record SingleNodeOptions(long snapshotAfterBytes, int maxEntryBytes, int maxQueuedEntries) {
   /**

@@ -8,6 +8,7 @@ public interface StoredEntries {
   /**
    * Passes the stored snapshot and all entries to the listener, in order. No leadership is
    * reported.
+   *
    * @throws IOException if they cannot be read; the message is for the operator
    */
   void replay(CommitListener listener) throws IOException;

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * One node's settings, from its server.properties and the command line.
+ *
  * @param refusals the reasons why Barnabas would not start with these settings
  * @param settings the parsed settings; only the node's ID and directories if there are refusals
  */

@@ -24,6 +24,7 @@ import java.util.zip.CRC32C;
 /**
  * A takeover plan: the initial metadata that all nodes of the cluster must share. It contains the
  * keys of the SCRAM users.
+ *
  * @param position the position in Kafka's metadata up to which the image includes it
  * @param brokerEpochs the epochs of the brokers' last registrations with KRaft
  * @param hasMinimumOfFile whether min.insync.replicas comes from one broker's file

@@ -80,7 +80,7 @@ public final class QuorumCheck {
     } catch (IllegalArgumentException _) {
       findings.obstacle(
           ("The cluster ID %s is not one that kafka-storage.sh generates, which a quorum of"
-               + " Barnabas needs. A single node can do without controller.quorum.voters.")
+                  + " Barnabas needs. A single node can do without controller.quorum.voters.")
               .formatted(plan.image().clusterId()));
     }
   }

@@ -34,6 +34,7 @@ public record KafkaMetadata(
     Map<Integer, List<ListenerAddress>> voters) {
   /**
    * A position in Kafka's metadata log, such as its end.
+   *
    * @param epoch the epoch of KRaft's last batch; -1 for ZooKeeper
    * @param offset the offset after that batch, or ZooKeeper's last transaction ID
    */
@@ -63,6 +64,7 @@ public record KafkaMetadata(
 
   /**
    * A broker in Kafka's metadata.
+   *
    * @param epoch the epoch of its last registration with KRaft; -1 with ZooKeeper
    */
   public record Broker(long epoch, Optional<String> rack, List<Endpoint> endpoints) {}

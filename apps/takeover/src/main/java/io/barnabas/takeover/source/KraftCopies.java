@@ -25,6 +25,7 @@ public final class KraftCopies {
 
   /**
    * Reads the end position of each copy of the metadata log. A corrupt copy is skipped with a note.
+   *
    * @param directories each with a node's meta.properties and its metadata log
    */
   public KraftCopies(Disk disk, List<Path> directories, Findings findings) throws IOException {

@@ -44,6 +44,7 @@ record Znodes(ZooKeeperTree tree, String chroot) {
 
   /**
    * Parses a znode's JSON. Returns empty if the znode is missing or has no data.
+   *
    * @param newestVersion the newest version of this JSON that Kafka writes; a higher one is refused
    */
   <T> Optional<T> read(String path, Class<T> type, int newestVersion) throws IOException {

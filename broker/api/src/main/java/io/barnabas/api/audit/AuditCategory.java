@@ -29,6 +29,7 @@ public enum AuditCategory {
 
   /**
    * Returns the category whose rate limit applies to an audit entry.
+   *
    * @param resource the resource's kind and name, such as "partition orders-0"
    */
   public static AuditCategory of(ApiKeys api, String resource) {

@@ -10,6 +10,7 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 
 /**
  * One change that a client requested, with its outcome, for the audit.
+ *
  * @param what the resource's kind and name, such as "topic orders"
  * @param detail text that continues the log sentence, such as " to 6 partitions"; may be empty
  * @param error NONE if the change was made

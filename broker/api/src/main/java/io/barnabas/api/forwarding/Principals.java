@@ -20,6 +20,7 @@ final class Principals {
 
   /**
    * Deserializes the principal field of an Envelope.
+   *
    * @throws SerializationException if the bytes are not a principal
    */
   static KafkaPrincipal read(byte[] serialized) {

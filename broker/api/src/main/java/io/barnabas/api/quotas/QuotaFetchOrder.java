@@ -29,6 +29,7 @@ final class QuotaFetchOrder {
   /**
    * Uses up a connection's turn to fetch if it has come. Otherwise the connection keeps its
    * position in the queue, or is added to it.
+   *
    * @param owedNanos the time until the bucket's current debt is paid off
    * @return the nanoseconds until the turn; 0 if it has come
    */

@@ -81,6 +81,7 @@ public final class Quotas {
 
   /**
    * The usage of one quota during the last seconds.
+   *
    * @param user empty if all users share the quota
    * @param clientId empty if all client IDs share the quota
    * @param perSecond the measured rate, in the unit of the quota

@@ -13,6 +13,7 @@ public interface CoordinatorLink {
 
   /**
    * Sends an AddPartitionsToTxn request, in the batched form that brokers use, to a coordinator.
+   *
    * @return the response; fails with an {@link IOException} if none arrives within a bounded time
    */
   CompletableFuture<AddPartitionsToTxnResponseData> ask(

@@ -26,7 +26,9 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles AlterPartitionReassignments, which moves partitions to other brokers or cancels such
  * moves. It responds when the controller has decided, and the brokers copy the data afterwards. A
  * request with a tagged field is a {@link BalancerRequest}.
+ *
  * <p>Versions 0 and 1. Version 1 can forbid a change of the replication factor.
+ *
  * <p>Replicas that are being added do not count for min.insync.replicas until all of them are in
  * the ISR. Kafka counts them from the start, so in Kafka a partition with fewer replicas than that
  * minimum refuses acks=all until the copies are done.

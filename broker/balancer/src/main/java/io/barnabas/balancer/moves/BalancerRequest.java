@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 public sealed interface BalancerRequest {
   /**
    * Queues the request's reassignments instead of starting them at once.
+   *
    * @param bytes the expected size of each reassignment's copies, in the order of the request
    */
   record Queue(Cause cause, Pace pace, List<Long> bytes) implements BalancerRequest {
@@ -55,6 +56,7 @@ public sealed interface BalancerRequest {
   /**
    * Pins partitions to their current brokers, so that the balancer does not move them, or releases
    * such pins.
+   *
    * @param topic empty for all topics; internal ones are then not pinned
    * @param partition empty for all partitions of the topic
    */
@@ -103,6 +105,7 @@ public sealed interface BalancerRequest {
   /**
    * Decodes the balancer request in the tagged field of an AlterPartitionReassignments request.
    * Returns empty for a plain Kafka request.
+   *
    * @throws InvalidRequestException if this release cannot read the field
    */
   static Optional<BalancerRequest> in(AlterPartitionReassignmentsRequestData request) {

@@ -10,11 +10,12 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * A plan of which partitions should move to other brokers, and why. The same input gives the same
  * plan, whatever its order.
+ *
  * @param moves the changes, the most urgent first
  * @param before each broker's load now, by id
  * @param after each broker's load when all moves are made, by id
  * @param unplaced the partitions that need another replica, for which there is no broker, or
- * another rack, which has too few brokers
+ *     another rack, which has too few brokers
  * @param isWhole false if the plan was cut off at its limit of moves
  */
 public record BalancePlan(
@@ -32,6 +33,7 @@ public record BalancePlan(
 
   /**
    * Computes the moves that achieve the given goals.
+   *
    * @param partitions all partitions of the cluster
    * @param maxMoves the maximum number of partitions to change
    */
@@ -42,6 +44,7 @@ public record BalancePlan(
 
   /**
    * Computes the moves that achieve the given goals, taking pinned placements into account.
+   *
    * @param pins the replicas to which {@link Goal#PINS} returns partitions
    */
   public static BalancePlan of(
@@ -94,6 +97,7 @@ public record BalancePlan(
 
   /**
    * A registered broker, as input for a plan.
+   *
    * @param disk its fullest disk; if empty, the broker is assumed to have enough space
    * @param lost the partitions whose replicas on this broker are on a lost disk
    */
@@ -149,11 +153,12 @@ public record BalancePlan(
 
   /**
    * A partition as input for a plan: as it is now, or will be after its running reassignment.
+   *
    * @param replicas the preferred leader first; without those that are being removed
    * @param replicationFactor how many replicas it should have
    * @param sizeBytes the size of one replica
    * @param copyBytes the bytes that a new replica copies. A tiered one grows to the full size only
-   * later
+   *     later
    * @param bytesPerSecond the traffic between its leader and clients, in both directions
    * @param adding the replicas that are being copied, whose disks are about to fill
    * @param removing the replicas whose disk space is about to be freed
@@ -250,6 +255,7 @@ public record BalancePlan(
 
   /**
    * A planned change of one partition's replicas.
+   *
    * @param goal the most urgent goal that the move serves
    * @param broker the broker that this goal relieves or fills, or -1
    * @param reasons a clause for each problem that the move fixes

@@ -24,8 +24,9 @@ final class KeyStoreReloadHandler extends Handler<IncrementalAlterConfigsRequest
   /**
    * Creates a handler that passes the filtered request to {@code others}, which checks the client's
    * ACLs and applies the remaining changes.
+   *
    * @param hasTlsValue tests whether the TLS setting with the given name already has the given
-   * value on this node
+   *     value on this node
    */
   KeyStoreReloadHandler(
       ApiHandler<IncrementalAlterConfigsRequestData> others,

@@ -19,6 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles ListConfigResources: lists all topics and brokers, and the groups and client metrics
  * subscriptions that have settings of their own.
+ *
  * <p>Versions 0 and 1. Version 0 lists only subscriptions; 1 names the resource types to list,
  * where an empty list means all types.
  */

@@ -12,6 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles DescribeCluster on a broker's listener: returns the cluster ID, the brokers and the
  * controller ID.
+ *
  * <p>Versions 0 to 2. Version 1 can ask for controllers instead of brokers, which only the
  * controller listener serves; 2 can ask for fenced brokers too.
  */

@@ -26,6 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Computes which replica an unclean election of one partition would choose, and what each replica
  * would lose. The winner comes from the controller's real election command, whose records are
  * applied to a private metadata image and never committed.
+ *
  * @param logs the state of each replica's log by broker ID, for the replicas that have reported
  */
 record ElectionPreview(

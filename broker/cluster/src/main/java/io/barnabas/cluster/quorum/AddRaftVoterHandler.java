@@ -18,6 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles AddRaftVoter, which turns an observer of the metadata quorum into a voter.
+ *
  * <p>Versions 0 to 1. Version 1 allows a response before the change is committed, but this handler
  * always waits. The quorum ignores the addresses in the request, because it already has the node's
  * address.

@@ -22,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles DescribeCluster on the controller listener: returns the cluster ID, the controllers and
  * the active controller. Clients with {@code bootstrap.controllers} send this request first
  * (KIP-919). As in Kafka, it needs ALTER on the cluster on this listener.
+ *
  * <p>Versions 0 to 2, like {@link DescribeClusterHandler}.
  */
 final class DescribeControllersHandler extends Handler<DescribeClusterRequestData> {

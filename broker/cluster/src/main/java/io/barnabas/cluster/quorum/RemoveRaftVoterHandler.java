@@ -16,6 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles RemoveRaftVoter, which turns a voter into an observer. If the voter is the quorum's
  * leader, it transfers leadership before it is removed.
+ *
  * <p>Version 0.
  */
 final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {

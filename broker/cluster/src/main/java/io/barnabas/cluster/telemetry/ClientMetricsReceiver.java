@@ -12,6 +12,7 @@ import org.apache.kafka.common.InvalidRecordException;
 public interface ClientMetricsReceiver {
   /**
    * Replaces all stored metrics of a client with those of a new push.
+   *
    * @param metrics a serialized OpenTelemetry MetricsData message; the buffer must not be retained
    * @param isWanted selects by name the metrics to keep
    * @param forNanos how long the metrics are kept unless the client pushes again

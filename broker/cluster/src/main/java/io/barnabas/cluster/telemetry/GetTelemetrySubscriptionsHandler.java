@@ -16,6 +16,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 /**
  * Handles GetTelemetrySubscriptions: tells a client which metrics to push and how often, and
  * assigns it an instance ID if it has none.
+ *
  * <p>Version 0. Kafka requests deltas for its plugins. Barnabas requests cumulative values, because
  * its metrics page needs totals that stay correct after a client has pushed to another node for a
  * while.

@@ -10,6 +10,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The identity of a client that sends telemetry requests, against which subscriptions are matched.
+ *
  * @param instanceId unique among all clients; a client keeps it for as long as it runs
  * @param clientId the {@code client.id} that the application has set
  */

@@ -23,6 +23,7 @@ final class MutationQuota implements PartitionQuota {
 
   /**
    * Looks up the controller mutation quota of the call's client.
+   *
    * @param strictSince the first version of the API that supports THROTTLING_QUOTA_EXCEEDED
    */
   MutationQuota(Quotas quotas, Call call, int strictSince) {

@@ -158,6 +158,7 @@ public sealed interface MirrorRequest {
   /**
    * Decodes the mirror request in the tagged field of an AlterPartitionReassignments request.
    * Returns empty if it has no such field.
+   *
    * @throws InvalidRequestException if this release cannot read the field
    */
   static Optional<MirrorRequest> in(AlterPartitionReassignmentsRequestData request) {

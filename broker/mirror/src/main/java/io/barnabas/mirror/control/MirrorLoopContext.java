@@ -11,8 +11,9 @@ import java.util.function.Function;
 
 /**
  * The parts of a node that the mirrors' loops use.
+ *
  * @param led answers a query about the mirror partitions that this node leads, without going over
- * the network
+ *     the network
  */
 public record MirrorLoopContext(
     World world,

@@ -7,6 +7,7 @@ import org.apache.kafka.common.config.types.Password;
 
 /**
  * The connection details of an external schema registry.
+ *
  * @param urls alternative addresses of the same registry, each with an optional path
  * @param tls the trust store settings, named as for Kafka's clients
  */

@@ -1,5 +1,6 @@
 /**
  * Lets the console and the commands read an external schema registry through a node.
+ *
  * <p>The node checks the user's ACLs and passes on only read-only requests, with its own
  * credentials. Start at {@link io.barnabas.schemas.outside.OutsideRegistry}.
  */

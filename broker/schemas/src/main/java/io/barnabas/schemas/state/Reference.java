@@ -2,8 +2,9 @@ package io.barnabas.schemas.state;
 
 /**
  * A reference from one schema to a version of another subject.
+ *
  * @param name the name by which the schema uses it: an Avro type, a Protobuf import, or a JSON
- * Schema $ref
+ *     Schema $ref
  */
 public record Reference(String name, String subject, int version) {
   static Reference read(JsonObject json) {

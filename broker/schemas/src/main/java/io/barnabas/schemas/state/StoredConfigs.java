@@ -4,9 +4,10 @@ import java.util.Optional;
 
 /**
  * The stored configs of subjects and contexts.
+ *
  * @param texts the config as a JSON object, by subject or context
  * @param aliases the alias targets in those configs, so that validating a produced record needs no
- * JSON parsing
+ *     JSON parsing
  */
 public record StoredConfigs(TextMap texts, TextMap aliases) {
   static final StoredConfigs NONE = new StoredConfigs(TextMap.EMPTY, TextMap.EMPTY);

@@ -15,14 +15,16 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * A registry change that a node forwards to the leader of {@code _schemas}. The sending node has
  * already checked the ACLs.
+ *
  * @param user the client, for its per-user heap limit; empty from a node of an earlier release
  */
 public record SchemaWrite(RestRequest request, @Json.OmitEmpty Optional<String> user)
     implements OperationRequest<SchemaWrite.Result> {
   /**
    * The leader's response to a forwarded change.
+   *
    * @param code the error code if the change was refused, in which case the body is the error
-   * message
+   *     message
    * @param deed the kind of change for the audit log; empty if nothing was changed
    */
   public record Result(

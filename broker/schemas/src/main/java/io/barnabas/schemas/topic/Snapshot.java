@@ -5,10 +5,11 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The registry's state after replaying the committed records of {@code _schemas} below an offset.
+ *
  * @param topicId zero while the topic does not exist
  * @param leaderEpoch the epoch of the last leader that has confirmed these records
  * @param batchEpoch the leader epoch of the last batch read, which a fetch sends so that the leader
- * can detect divergence
+ *     can detect divergence
  * @param skippedRecords the number of records that were malformed, or not served for another reason
  */
 public record Snapshot(

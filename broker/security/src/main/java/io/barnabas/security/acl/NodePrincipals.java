@@ -37,6 +37,7 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
    * Determines from the settings which principals count as nodes, and warns if this node's own
    * principal is not a super user. Without TLS, and with SASL, the settings checks already ensure
    * that it is one, except on brokers with allow.everyone.if.no.acl.found.
+   *
    * @throws StartupException if the keys of the inter-broker listener cannot be read
    */
   static NodePrincipals of(NodeSettings settings) throws StartupException {

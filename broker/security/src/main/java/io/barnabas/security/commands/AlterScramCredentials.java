@@ -113,6 +113,7 @@ public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> 
 
   /**
    * A SCRAM credential to create or replace.
+   *
    * @param iterations the number of hash iterations of the salted password
    */
   public record Upsertion(ScramUser user, int iterations, Secret salt, Secret saltedPassword) {

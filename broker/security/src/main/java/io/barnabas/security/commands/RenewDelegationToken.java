@@ -7,6 +7,7 @@ import io.barnabas.metadata.Decision;
 /**
  * The controller command that extends a delegation token's validity to a period from now. Its
  * response is the new expiry time.
+ *
  * @param user the user that requests the renewal
  * @param periodMs 1 or more
  */

@@ -30,8 +30,10 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * Handles CreateAcls. A node without an authorizer stores the ACLs of {@code ./barnabas acls};
  * while the cluster has no ACLs, other clients are refused before this handler.
+ *
  * <p>An ACL with an unknown or unspecific field is refused as invalid. Kafka returns
  * UNKNOWN_SERVER_ERROR or closes the connection.
+ *
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class CreateAclsHandler extends Handler<CreateAclsRequestData> {

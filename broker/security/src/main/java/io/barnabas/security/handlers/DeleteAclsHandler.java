@@ -21,6 +21,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Handles DeleteAcls, which removes the ACLs that match filters. A filter of an unknown kind is
  * refused, where Kafka may close the connection.
+ *
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {

@@ -21,6 +21,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 /**
  * Handles DescribeAcls, which lists the ACLs that match a filter. A filter of an unknown kind is
  * refused, where Kafka closes the connection.
+ *
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {

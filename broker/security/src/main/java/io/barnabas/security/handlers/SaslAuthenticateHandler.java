@@ -11,6 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Responds to SaslAuthenticate with ILLEGAL_SASL_STATE on a listener without SASL. The API must be
  * served, because clients check for it in ApiVersions before they send a {@link
  * SaslHandshakeHandler handshake}.
+ *
  * <p>Versions 0 to 2: 1 has a session's lifetime, 2 compact encoding.
  */
 public final class SaslAuthenticateHandler extends Handler<SaslAuthenticateRequestData> {

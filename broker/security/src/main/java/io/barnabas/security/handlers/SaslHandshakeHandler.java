@@ -10,6 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Responds to SaslHandshake with ILLEGAL_SASL_STATE on a listener without SASL. Without a response
  * the client would only time out.
+ *
  * <p>Versions 0 and 1, which differ only in the requests that would follow.
  */
 public final class SaslHandshakeHandler extends Handler<SaslHandshakeRequestData> {

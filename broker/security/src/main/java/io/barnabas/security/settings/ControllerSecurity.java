@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.ConfigDef.ValidString;
 
 /**
  * The TLS and SASL settings of the controller listener, also for a broker that only connects to it.
+ *
  * @param listener the listener's name
  * @param protocol the listener's security protocol
  * @param tls empty if the protocol has no TLS

@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 public record HttpListeners(World world, NodeSettings settings, Lifecycle lifecycle) {
   /**
    * Binds the address that a setting gives, with TLS if its scheme is https.
+   *
    * @throws IOException if the address is in use or does not belong to this machine
    * @throws StartupException if the keys or certificates cannot be used
    */

@@ -9,6 +9,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Identifies one attempt to upload a segment, and determines the keys of its objects. The keys of a
  * partition sort by base offset.
+ *
  * @param namespace the folder of the cluster that uploaded it
  * @param leaderEpoch the epoch of the leader that uploaded it
  * @param uploadId distinguishes the attempts of one leader

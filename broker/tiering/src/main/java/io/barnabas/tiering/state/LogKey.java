@@ -8,6 +8,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Identifies a tiered partition's list of remote segments.
+ *
  * @param generation how often tiered storage was switched off for its topic before
  */
 public record LogKey(Uuid topicId, int partition, int generation) implements Comparable<LogKey> {

@@ -7,6 +7,7 @@ import java.util.Optional;
 /**
  * A fixed-size summary of a partition's remote segments ({@link TieredLog}), which the coordinator
  * sends to other nodes.
+ *
  * @param segment the segment that a search has found; after a change, the oldest one
  * @param mayLackOlder whether entries below the log start may be lost, rather than deleted
  */

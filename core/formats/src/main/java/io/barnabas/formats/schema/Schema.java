@@ -14,6 +14,7 @@ public interface Schema {
 
   /**
    * Returns the canonical form with everything sorted whose order has no meaning.
+   *
    * @throws InvalidSchemaException if this form is too large
    */
   String normalized();
@@ -49,6 +50,7 @@ public interface Schema {
   /**
    * Returns the reasons why a consumer with this schema could not read everything that a producer
    * with the writer's schema writes.
+   *
    * @param direction affects only the wording of the messages
    * @return empty if the schemas are compatible
    */

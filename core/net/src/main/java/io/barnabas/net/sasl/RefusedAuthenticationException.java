@@ -11,6 +11,7 @@ public final class RefusedAuthenticationException extends Exception {
 
   /**
    * Creates the exception without a stack trace, because any client can cause it.
+   *
    * @param message the text for the client; the same for an unknown user and for a wrong password
    * @param reason the text for the log, where the two cases differ
    */

@@ -29,12 +29,13 @@ public record TokenSettings(Claims claims, Keys keys) {
 
   /**
    * Says from where and how often the keys that verify OAuth tokens are loaded, as a JWKS document.
+   *
    * @param address the URI of a file, or of a server with HTTP or HTTPS
    * @param refreshMs the pause between two reads
    * @param retryMs the pause after the first failed read; it doubles with each further one
    * @param maxRetryMs the longest pause after a failed read
    * @param tls Kafka's {@code ssl.} settings for the server; without any, the node trusts the same
-   * certificates as the JDK
+   *     certificates as the JDK
    */
   public record Keys(
       URI address, long refreshMs, long retryMs, long maxRetryMs, Map<String, String> tls) {

@@ -200,7 +200,7 @@ public final class ClientServer implements Closeable {
   public void wrapHandlers(String listenerName, UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
     serving.entrySet().stream()
         .filter(each -> each.getKey().name().equals(listenerName))
-        .forEach(each -> each.getValue().wrapHandlers(wrapper));
+        .forEach(each -> each.getValue().decorateHandlers(wrapper));
   }
 
   private void startThreads() {

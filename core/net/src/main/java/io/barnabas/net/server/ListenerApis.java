@@ -74,7 +74,7 @@ final class ListenerApis {
   }
 
   /** Wraps each request handler of this listener. Must be called after {@link #open}. */
-  void wrapHandlers(UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
+  void decorateHandlers(UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
     open(Objects.requireNonNull(all).wrapped(wrapper));
   }
 

@@ -25,6 +25,7 @@ final class OtherProtocols {
   /**
    * Returns an exception that explains the mistake if the client began with TLS, HTTP or the PROXY
    * protocol. Returns empty if no such protocol is recognised.
+   *
    * @param first the client's first four bytes
    */
   static Optional<MalformedRequestException> recognise(int first) {

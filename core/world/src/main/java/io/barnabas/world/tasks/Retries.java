@@ -5,9 +5,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Describes how a background task retries, which determines when its failures are reported as a
  * problem.
+ *
  * @param patienceNanos failures become a problem once they have recurred for this long
  * @param lapseNanos a failure is forgotten if it does not recur for this long, because the work is
- * no longer due on this node
+ *     no longer due on this node
  */
 public record Retries(long patienceNanos, long lapseNanos) {
   /** For a task that is retried only much later, so that its first failure is already a problem. */

@@ -48,6 +48,7 @@ public record IncrementalAlterConfigs(
 
   /**
    * The change of one setting.
+   *
    * @param type the protocol's operation code ({@link OpType#id()}). An unknown code is refused.
    * @param value empty if the request has null
    */

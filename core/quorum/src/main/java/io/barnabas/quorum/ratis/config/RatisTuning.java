@@ -2,16 +2,17 @@ package io.barnabas.quorum.ratis.config;
 
 /**
  * The timeouts and size limits of a Raft quorum. They should be the same on all nodes.
+ *
  * @param electionTimeoutMinMs the shortest election timeout; a leader sends a heartbeat after half
- * of this
+ *     of this
  * @param electionTimeoutMaxMs a voter without contact to a leader for a random time up to this
- * starts an election
+ *     starts an election
  * @param snapshotAfterEntries the number of Raft entries between snapshots; there are about two for
- * each proposal
+ *     each proposal
  * @param snapshotAfterBytes the bytes of entries after which a snapshot is taken, if that comes
- * first
+ *     first
  * @param keptEntries the number of Raft entries before a snapshot that are kept for lagging
- * followers
+ *     followers
  * @param maxEntryBytes a longer entry is refused; the write buffer has this size
  */
 public record RatisTuning(

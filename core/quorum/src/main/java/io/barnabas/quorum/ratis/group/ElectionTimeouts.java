@@ -9,6 +9,7 @@ import org.apache.ratis.util.TimeDuration;
 /**
  * Replaces Ratis's election timeouts by ones that are multiplied by a changing factor. Ratis
  * (3.3.0) itself reads its settings only when a group starts. Thread-safe.
+ *
  * @param own the configured timeouts
  */
 record ElectionTimeouts(RaftServer.Division division, DivisionProperties own, IntSupplier factor)

@@ -12,8 +12,9 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 /**
  * Identifies a Raft entry that a member knows to be committed. Every later leader has it, unless a
  * voter has lost durable data.
+ *
  * @param checksum the CRC-32C of its content; empty if only a snapshot has the entry. A voter that
- * has lost its vote can repeat a term, so the term and the index alone do not identify an entry
+ *     has lost its vote can repeat a term, so the term and the index alone do not identify an entry
  */
 public record CommittedEntry(long term, long index, OptionalInt checksum) {
   public static CommittedEntry of(LogEntryProto entry) {

@@ -6,9 +6,10 @@ import java.util.UUID;
  * Identifies one bootstrap of a cluster. A cluster is re-bootstrapped when most of its voters are
  * lost, or have only older copies of their disks. The later generation wins: nodes of an earlier
  * one set their files aside and join as new members.
+ *
  * @param number 0 for the original bootstrap, and one more for each re-bootstrap
  * @param group the id of the Raft group, which keeps members of different generations from
- * communicating
+ *     communicating
  */
 public record Generation(int number, UUID group) {
   /**

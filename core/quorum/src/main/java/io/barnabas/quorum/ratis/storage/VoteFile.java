@@ -53,6 +53,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
 
   /**
    * Makes a newly started Raft group store its term and vote through this class.
+   *
    * @param tookNanos receives the duration of each write
    */
   public static void install(RaftServer.Division division, Clock clock, LongConsumer tookNanos)
@@ -110,6 +111,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
 
   /**
    * Throws if the file with the term and vote is missing, corrupt, or older than the Raft log.
+   *
    * @param text the file's content; empty if it is missing
    * @param logTerm the term of the log's last entry; the stored term must not be lower
    */
