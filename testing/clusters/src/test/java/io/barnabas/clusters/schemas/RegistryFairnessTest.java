@@ -50,7 +50,9 @@ class RegistryFairnessTest {
           ann.register("first", "'int'");
           int leader = ann.leader();
           HeapAccount heap = cluster.world().machine(SimulatedCluster.machine(leader)).heap();
-          while (heap.of(SchemaDeclarations.STORED_SCHEMAS).limitBytes() > 2 << 20) {
+          // The share's limit cannot fall below its guarantee, a thousandth of the heap.
+          long smallLimitBytes = Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 900);
+          while (heap.of(SchemaDeclarations.STORED_SCHEMAS).limitBytes() > smallLimitBytes) {
             heap.of(LogDeclarations.COMPACTION_MAPS).add(64 << 10);
           }
 
