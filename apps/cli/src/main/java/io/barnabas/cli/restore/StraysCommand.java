@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Recover stray partitions: those on a node's disks that its metadata does not list.",
       "",
-      "Use it when the node's quorum/ directory is lost, or when an older release"
+      "Use it when the node's quorum/ directory is lost, or when an earlier start"
           + " has renamed partition directories to ...-stray, even in the data directory"
           + " of an Apache Kafka broker. No record is changed or deleted. If you still"
           + " have the old quorum/, stop the node and put it back first, because it has"

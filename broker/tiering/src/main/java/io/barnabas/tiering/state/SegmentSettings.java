@@ -44,9 +44,7 @@ public final class SegmentSettings {
   public static final Setting<Long> SWEEP_INTERVAL_MS =
       DECLARE
           .ofLong("remote.storage.sweep.interval.ms", 600_000, atLeast(100))
-          .doc(
-              "How often the objects of failed uploads and of deleted records are removed."
-                  + " An upload must take less time.");
+          .doc("How often the objects of failed uploads and of deleted records are removed.");
   public static final Setting<Long> BACKUP_INTERVAL_MS =
       DECLARE
           .ofLong("remote.storage.backup.interval.ms", 60_000, atLeast(100))

@@ -35,6 +35,6 @@ public record AlterConfigs(
   @Override
   public Decision<List<ResourceResult>> decide(ClusterImage image, long nowMs) {
     ConfigTargets targets = new ConfigTargets(image, topicDefaults, brokerSettings, groupBounds);
-    return new ConfigAlteration(changes, validateOnly, /* anew= */ true, targets).decide();
+    return new ConfigAlteration(changes, validateOnly, /* replacesAll= */ true, targets).decide();
   }
 }

@@ -36,7 +36,7 @@ public record IncrementalAlterConfigs(
   @Override
   public Decision<List<ResourceResult>> decide(ClusterImage image, long nowMs) {
     ConfigTargets targets = new ConfigTargets(image, topicDefaults, brokerSettings, groupBounds);
-    return new ConfigAlteration(changes, validateOnly, /* anew= */ false, targets).decide();
+    return new ConfigAlteration(changes, validateOnly, /* replacesAll= */ false, targets).decide();
   }
 
   /** The changes of one resource; a broker's name is its id, or "" for all brokers. */
