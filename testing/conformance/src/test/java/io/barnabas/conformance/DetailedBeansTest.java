@@ -132,7 +132,14 @@ class DetailedBeansTest {
         assertThat(beans.offer(REQUESTS + name)).isEqualTo(MetricsTest.offer("requests"));
       }
       String flushes = "log:type=LogFlushStats,name=LogFlushRateAndTimeMs";
-      assertThat((long) beans.attribute(flushes, "Count")).isPositive();
+      // Barnabas counts the journal's writes, and a new node is still creating its journal.
+      Await.until(
+          "a flush is counted",
+          60_000,
+          () -> {
+            subject.append(topic, "more");
+            return (long) beans.attribute(flushes, "Count") > 0;
+          });
       assertThat(beans.offer(flushes))
           .contains(
               "99thPercentile double",
