@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.console.ConsoleSettings;
+import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.GivenSetting;
 import io.barnabas.settings.NodeSettings;
@@ -255,7 +256,7 @@ class ImageScriptsTest {
             Map.entry("bob@example.org", new Password("c")));
     assertThat(SecuritySettings.of(settings).firstUsers())
         .containsOnlyKeys("alice", "bob@example.org", "user");
-    assertThat(SecuritySettings.of(settings).nodesUser().orElseThrow().password())
+    assertThat(((SaslUser) SecuritySettings.of(settings).nodesUser().orElseThrow()).password())
         .isEqualTo(new Password("n n"));
   }
 

@@ -2,7 +2,7 @@ package io.barnabas.security.acl;
 
 import io.barnabas.api.StartupException;
 import io.barnabas.net.Client;
-import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsSettings;
@@ -54,7 +54,8 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     List<String> own =
         isByCertificate
             ? ownPrincipals(tls.orElseThrow())
-            : List.of("User:" + security.nodesUser().map(SaslUser::name).orElse("ANONYMOUS"));
+            : List.of(
+                "User:" + security.nodesUser().flatMap(SaslAccount::userName).orElse("ANONYMOUS"));
     if (own.stream().anyMatch(superUsers::contains)) {
       return new NodePrincipals(superUsers, Optional.empty());
     }

@@ -1,5 +1,6 @@
 package io.barnabas.security.controller;
 
+import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.sasl.ScramCredentials;
@@ -16,24 +17,28 @@ import org.apache.kafka.common.security.scram.ScramCredential;
  * the node has the metadata; delegation tokens never are. Thread-safe.
  */
 final class ControllerCredentials implements ScramCredentials {
-  private final SaslUser self;
+  private final SaslAccount self;
   private final Optional<ScramCredential> own;
   private final ScramCredentials stored;
 
-  ControllerCredentials(SaslUser self, ScramCredentials stored, Randomness randomness) {
+  ControllerCredentials(SaslAccount self, ScramCredentials stored, Randomness randomness) {
     this.self = self;
     this.stored = stored;
     own =
-        Optional.of(self.mechanism())
-            .filter(mechanism -> !mechanism.equals(SaslServers.PLAIN))
-            .map(ScramMechanism::fromMechanismName)
-            .map(mechanism -> InitialUsers.credential(mechanism, self.password(), randomness))
-            .map(StoredCredentials::credential);
+        self instanceof SaslUser user && !user.mechanism().equals(SaslServers.PLAIN)
+            ? Optional.of(scramCredential(user, randomness))
+            : Optional.empty();
+  }
+
+  private static ScramCredential scramCredential(SaslUser user, Randomness randomness) {
+    ScramMechanism mechanism = ScramMechanism.fromMechanismName(user.mechanism());
+    return StoredCredentials.credential(
+        InitialUsers.credential(mechanism, user.password(), randomness));
   }
 
   @Override
   public Optional<ScramCredential> find(String mechanism, String user) {
-    return mechanism.equals(self.mechanism()) && user.equals(self.name())
+    return mechanism.equals(self.mechanism()) && self.userName().equals(Optional.of(user))
         ? own
         : stored.find(mechanism, user);
   }

@@ -1,6 +1,7 @@
 package io.barnabas.security.controller;
 
 import io.barnabas.net.peers.SaslNetwork;
+import io.barnabas.net.sasl.SaslIdentity;
 import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.security.settings.ControllerSecurity;
 import io.barnabas.security.settings.ControllerSecurity.TlsMode;
@@ -36,12 +37,15 @@ final class ControllerDialer {
    */
   record Admitted(Connection connection, KafkaPrincipal principal) {}
 
-  ControllerDialer(World world, ControllerSecurity security, Optional<TlsNetwork> tls) {
+  ControllerDialer(
+      World world,
+      ControllerSecurity security,
+      Optional<TlsNetwork> tls,
+      Optional<SaslIdentity> identity) {
     clock = world.clock();
     Network below =
         tls.isPresent() && security.tlsMode() != TlsMode.ALLOWED ? tls.get() : world.network();
-    network =
-        security.user().<Network>map(user -> new SaslNetwork(world, below, user)).orElse(below);
+    network = identity.<Network>map(user -> new SaslNetwork(world, below, user)).orElse(below);
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), MAX_SUBJECTS);
   }
 

@@ -5,6 +5,7 @@ import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.ControllerImage;
 import io.barnabas.net.NodeConnection;
+import io.barnabas.net.sasl.SaslIdentity;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.ScramCredentials;
 import io.barnabas.net.server.ListenerBinding;
@@ -54,6 +55,7 @@ public final class ControllerPort implements AutoCloseable {
   private final ControllerSecurity security;
   private final Optional<TlsNetwork> tls;
   private final Optional<QuorumTls> certificates;
+  private final Optional<SaslIdentity> identity;
   private final ControllerDialer dialer;
   private final RatisStreams streams;
   private final ReverseConnections reverse;
@@ -78,7 +80,8 @@ public final class ControllerPort implements AutoCloseable {
         security.certificates().hasGrpcTls() || security.certificates().areDemanded()
             ? Optional.of(QuorumTls.load(world, settings))
             : Optional.empty();
-    dialer = new ControllerDialer(world, security, tls);
+    identity = security.user().map(user -> user.createIdentity(world, security.listener()));
+    dialer = new ControllerDialer(world, security, tls, identity);
     streams = new RatisStreams(world, new QuorumDialer());
     reverse = new ReverseConnections(world);
     fromControllers = new SniffingListener(world);
@@ -156,6 +159,11 @@ public final class ControllerPort implements AutoCloseable {
           return Optional.of(
               new NodeConnection(connection, used.principal(), (_, _, stream) -> stream.close()));
         });
+  }
+
+  /** The credentials with which this node authenticates at controller listeners with SASL. */
+  public Optional<SaslIdentity> identity() {
+    return identity;
   }
 
   public RatisStreams streams() {

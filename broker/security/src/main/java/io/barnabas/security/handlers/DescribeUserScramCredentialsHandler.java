@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -83,7 +84,8 @@ final class DescribeUserScramCredentialsHandler
     String principal = "User:" + user;
     if (settings
         .nodesUser()
-        .filter(own -> own.name().equals(user) && ScramMechanism.isScram(own.mechanism()))
+        .filter(own ->
+            own.userName().equals(Optional.of(user)) && ScramMechanism.isScram(own.mechanism()))
         .isPresent()) {
       UserRole.NODE.addTo(result);
     }

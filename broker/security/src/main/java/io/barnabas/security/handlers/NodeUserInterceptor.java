@@ -53,7 +53,8 @@ final class NodeUserInterceptor extends Handler<AlterUserScramCredentialsRequest
     String mechanism = ScramMechanism.fromType(deletion.mechanism()).mechanismName();
     return settings
         .nodesUser()
-        .filter(own -> own.name().equals(deletion.name()) && own.mechanism().equals(mechanism))
+        .filter(own -> own.userName().equals(Optional.of(deletion.name())))
+        .filter(own -> own.mechanism().equals(mechanism))
         .isPresent();
   }
 

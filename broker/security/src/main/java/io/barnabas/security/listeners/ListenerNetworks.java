@@ -2,6 +2,7 @@ package io.barnabas.security.listeners;
 
 import io.barnabas.api.StartupException;
 import io.barnabas.net.peers.SaslNetwork;
+import io.barnabas.net.sasl.SaslIdentity;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsNetwork;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,7 @@ public final class ListenerNetworks {
 
   private final World world;
   private final Map<String, Network> byListener;
+  private final Optional<SaslIdentity> identity;
   private final Network amongNodes;
   private final IssuerKeys issuers;
   private final Optional<ControllerPort> port;
@@ -54,12 +57,12 @@ public final class ListenerNetworks {
     this.port = port;
     this.byListener = Map.copyOf(byListener);
     issuers = new IssuerKeys(world, settings);
-    Network ofNodes = of(settings.cluster().interBrokerListener());
+    String listener = settings.cluster().interBrokerListener();
+    Network ofNodes = of(listener);
+    identity =
+        SecuritySettings.of(settings).nodesUser().map(user -> user.createIdentity(world, listener));
     Network interBroker =
-        SecuritySettings.of(settings)
-            .nodesUser()
-            .<Network>map(user -> new SaslNetwork(world, ofNodes, user))
-            .orElse(ofNodes);
+        identity.<Network>map(user -> new SaslNetwork(world, ofNodes, user)).orElse(ofNodes);
     amongNodes = port.map(each -> each.routes(interBroker)).orElse(interBroker);
   }
 
@@ -121,6 +124,12 @@ public final class ListenerNetworks {
    */
   public IssuerKeys issuers() {
     return issuers;
+  }
+
+  /** The credentials with which this node authenticates at other nodes. */
+  public List<SaslIdentity> identities() {
+    return Stream.concat(identity.stream(), port.flatMap(ControllerPort::identity).stream())
+        .toList();
   }
 
   List<TlsNetwork> withTls() {

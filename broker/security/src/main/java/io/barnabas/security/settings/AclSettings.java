@@ -3,7 +3,7 @@ package io.barnabas.security.settings;
 import static io.barnabas.settings.Declarations.like;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 
-import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.Declarations;
@@ -84,8 +84,8 @@ final class AclSettings {
   private static void checkNodes(SettingsReader reader) throws SettingsException {
     ListenerSettings listeners = reader.require(ListenerSettings.class);
     ClusterSettings cluster = reader.require(ClusterSettings.class);
-    Optional<SaslUser> self = reader.require(ListenerSasl.class).nodesUser();
-    Optional<SaslUser> atControllers = reader.require(ControllerSecurity.class).user();
+    Optional<SaslAccount> self = reader.require(ListenerSasl.class).nodesUser();
+    Optional<SaslAccount> atControllers = reader.require(ControllerSecurity.class).user();
     Values values = reader.values();
     if (!areEnforced(values) || !cluster.hasQuorum()) {
       return;
@@ -102,11 +102,12 @@ final class AclSettings {
   }
 
   private static void checkSuperUser(
-      Values values, ListenerSettings listeners, String listener, Optional<SaslUser> self)
+      Values values, ListenerSettings listeners, String listener, Optional<SaslAccount> self)
       throws SettingsException {
     // The name in a certificate is known only when its file is read.
-    boolean isKnown = self.isPresent() || !listeners.hasTls(listener);
-    String user = "User:" + self.map(SaslUser::name).orElse("ANONYMOUS");
+    Optional<String> name = self.flatMap(SaslAccount::userName);
+    boolean isKnown = self.isPresent() ? name.isPresent() : !listeners.hasTls(listener);
+    String user = "User:" + name.orElse("ANONYMOUS");
     if (isKnown && !authorizer(values).superUsers().contains(user)) {
       throw new SettingsException(
           "The setting super.users must contain %s, the principal of the nodes at the listener %s."

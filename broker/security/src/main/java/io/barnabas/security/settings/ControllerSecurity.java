@@ -1,7 +1,7 @@
 package io.barnabas.security.settings;
 
+import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.sasl.SaslSettings;
-import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.Declarations;
@@ -32,7 +32,7 @@ public record ControllerSecurity(
     Optional<TlsSettings> tls,
     Certificates certificates,
     Optional<SaslSettings> sasl,
-    Optional<SaslUser> user,
+    Optional<SaslAccount> user,
     TlsMode tlsMode,
     boolean admitsOnlyNodes) {
   private static final String PLAINTEXT = "PLAINTEXT";
@@ -111,7 +111,7 @@ public record ControllerSecurity(
                   : ListenerTls.forClient(values, name));
     }
     Certificates certificates = Certificates.UNUSED;
-    Optional<SaslUser> user = Optional.empty();
+    Optional<SaslAccount> user = Optional.empty();
     Optional<SaslSettings> sasl = Optional.empty();
     if (listeners.hasSasl(name)) {
       SaslReader reader = new SaslReader(values, name);

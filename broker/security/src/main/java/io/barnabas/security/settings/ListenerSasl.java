@@ -4,8 +4,8 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
+import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.sasl.SaslSettings;
-import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.ListenerAddress;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.config.types.Password;
  */
 record ListenerSasl(
     Map<String, SaslSettings> byListener,
-    Optional<SaslUser> nodesUser,
+    Optional<SaslAccount> nodesUser,
     Map<String, Password> firstUsers) {
   private static final String PLAINTEXT = "PLAINTEXT";
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
@@ -110,7 +110,7 @@ record ListenerSasl(
         read.put(name, new SaslReader(reader.values(), name).forClients(isInterBroker));
       }
     }
-    Optional<SaslUser> self =
+    Optional<SaslAccount> self =
         cluster.hasQuorum() && listeners.hasSasl(ofNodes)
             ? Optional.of(new SaslReader(reader.values(), ofNodes).nodesUser())
             : Optional.empty();

@@ -11,6 +11,7 @@ import static io.barnabas.security.settings.ListenerSasl.MAX_SESSION_MS;
 import static io.barnabas.security.settings.ListenerSasl.MECHANISMS;
 import static io.barnabas.security.settings.ListenerSasl.NODES_MECHANISM;
 
+import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslSettings.Mechanism;
 import io.barnabas.net.sasl.SaslUser;
@@ -96,7 +97,7 @@ final class SaslReader {
    * The mechanisms of the controller listener. The list for all listeners may name some that are
    * only for clients: those without users here are left out.
    */
-  SaslSettings forController(SaslUser self) throws SettingsException {
+  SaslSettings forController(SaslAccount self) throws SettingsException {
     List<String> enabled = values.get(MECHANISMS);
     if (!enabled.contains(self.mechanism())) {
       throw new SettingsException(
@@ -117,7 +118,7 @@ final class SaslReader {
   }
 
   /** The user as which this node authenticates at the inter-broker listener of other nodes. */
-  SaslUser nodesUser() throws SettingsException {
+  SaslAccount nodesUser() throws SettingsException {
     String mechanism = nodesMechanism();
     if (mechanism.equals(OAUTHBEARER) || !enabledMechanisms().contains(mechanism)) {
       throw new SettingsException(
@@ -130,7 +131,7 @@ final class SaslReader {
 
   boolean hasNodesUser() {
     try {
-      SaslUser _ = nodesUser();
+      SaslAccount _ = nodesUser();
       return true;
     } catch (SettingsException e) {
       return false;
@@ -138,7 +139,7 @@ final class SaslReader {
   }
 
   /** The user as which this node authenticates at controller listeners. */
-  SaslUser controllerUser() throws SettingsException {
+  SaslAccount controllerUser() throws SettingsException {
     String mechanism = values.get(CONTROLLER_MECHANISM);
     if (mechanism.equals(OAUTHBEARER) || !SUPPORTED.contains(mechanism)) {
       throw new SettingsException(
@@ -243,7 +244,7 @@ final class SaslReader {
     return tls;
   }
 
-  private SaslUser user(String mechanism) throws SettingsException {
+  private SaslAccount user(String mechanism) throws SettingsException {
     Map<String, Password> options = options(mechanism);
     Password name = options.get("username");
     Password password = options.get("password");

@@ -2,8 +2,8 @@ package io.barnabas.security.settings;
 
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.sasl.SaslSettings;
-import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.settings.Declarations;
@@ -103,7 +103,7 @@ public final class SecuritySettings {
   }
 
   /** The user as which this node authenticates at other nodes; empty if they expect no SASL. */
-  public Optional<SaslUser> nodesUser() {
+  public Optional<SaslAccount> nodesUser() {
     return node.part(ListenerSasl.class).nodesUser();
   }
 

@@ -1,6 +1,6 @@
 package io.barnabas.net.peers;
 
-import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.net.sasl.SaslIdentity;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
@@ -42,7 +42,7 @@ public final class SaslNetwork implements Network {
 
   private final World world;
   private final Network network;
-  private final SaslUser user;
+  private final SaslIdentity user;
 
   /**
    * The reason for the last failed authentication at each address, so that a repeated reason is
@@ -54,7 +54,7 @@ public final class SaslNetwork implements Network {
    * Wraps a network, such as one with TLS, so that each new connection authenticates as the given
    * user.
    */
-  public SaslNetwork(World world, Network network, SaslUser user) {
+  public SaslNetwork(World world, Network network, SaslIdentity user) {
     this.world = world;
     this.network = network;
     this.user = user;
@@ -79,7 +79,8 @@ public final class SaslNetwork implements Network {
     String address = remote.getHostString() + ":" + remote.getPort();
     boolean done = false;
     try {
-      long lifetimeNanos = TimeUnit.MILLISECONDS.toNanos(authenticate(open));
+      SaslIdentity.Started started = user.startAuthentication(remote.getHostString(), leftNanos);
+      long lifetimeNanos = TimeUnit.MILLISECONDS.toNanos(authenticate(open, started));
       done = true;
       refusals.remove(address);
       // The connection is retired after half the session's lifetime, so that a new one is open
@@ -112,8 +113,8 @@ public final class SaslNetwork implements Network {
    * Runs the SASL exchange on a new connection. Returns the session's lifetime in milliseconds, or
    * 0 if it never expires.
    */
-  private long authenticate(Connection open) throws IOException {
-    SaslClient client = user.createSaslClient();
+  private long authenticate(Connection open, SaslIdentity.Started started) throws IOException {
+    SaslClient client = started.client();
     SaslHandshakeRequestData handshake =
         new SaslHandshakeRequestData().setMechanism(user.mechanism());
     SaslHandshakeResponseData begun =
@@ -127,11 +128,11 @@ public final class SaslNetwork implements Network {
                   Errors.forCode(begun.errorCode()).message(),
                   String.join(", ", begun.mechanisms())));
     }
-    // All mechanisms of SaslUser begin with a token of the client.
-    SaslAuthenticateResponseData response = send(open, client.evaluateChallenge(new byte[0]));
+    SaslAuthenticateResponseData response = send(open, started.firstToken());
     while (!client.isComplete()) {
       byte[] token = client.evaluateChallenge(response.authBytes());
-      if (!client.isComplete()) {
+      // With GSSAPI, the client completes with a token that the server still needs.
+      if (token != null) {
         response = send(open, token);
       }
     }

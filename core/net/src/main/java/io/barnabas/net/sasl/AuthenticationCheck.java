@@ -23,6 +23,16 @@ interface AuthenticationCheck extends AuthenticateCallbackHandler {
   /** Why the authentication has failed, if the client's password or token is the cause. */
   Optional<String> failureReason();
 
+  /** Returns the refusal for a failure of the mechanism, or empty if the usual one applies. */
+  default Optional<RefusedAuthenticationException> refusalFor(Exception failure) {
+    return Optional.empty();
+  }
+
+  /** Returns the user's name in ACLs, given the identity that the mechanism has authenticated. */
+  default String userName(String authorizationId) throws RefusedAuthenticationException {
+    return authorizationId;
+  }
+
   /**
    * Returns for how many milliseconds the client's password or token remains valid, or empty if it
    * never expires.

@@ -8,6 +8,7 @@ public final class RefusedAuthenticationException extends Exception {
   private static final int MAX_QUOTED_LENGTH = 100;
 
   private final String reason;
+  private final boolean isTemporary;
 
   /**
    * Creates the exception without a stack trace, because any client can cause it.
@@ -16,8 +17,26 @@ public final class RefusedAuthenticationException extends Exception {
    * @param reason the text for the log, where the two cases differ
    */
   public RefusedAuthenticationException(String message, String reason) {
+    this(message, reason, false);
+  }
+
+  private RefusedAuthenticationException(String message, String reason, boolean isTemporary) {
     super(message, null, false, false);
     this.reason = reason;
+    this.isTemporary = isTemporary;
+  }
+
+  /** Creates the exception for a failure that the client's next attempt may not meet. */
+  public static RefusedAuthenticationException temporary(String reason) {
+    return new RefusedAuthenticationException("Authentication failed: try again", reason, true);
+  }
+
+  /**
+   * Returns whether the client should try again. Its connection is then closed without a response,
+   * because clients treat an error response as final.
+   */
+  public boolean isTemporary() {
+    return isTemporary;
   }
 
   /**

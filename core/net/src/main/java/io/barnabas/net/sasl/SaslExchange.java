@@ -60,7 +60,11 @@ public final class SaslExchange {
   }
 
   private RefusedAuthenticationException authenticationFailure(String message, Exception cause) {
-    return new RefusedAuthenticationException(message, reason(String.valueOf(cause.getMessage())));
+    return check
+        .refusalFor(cause)
+        .orElseGet(() ->
+            new RefusedAuthenticationException(
+                message, reason(String.valueOf(cause.getMessage()))));
   }
 
   private String reason(String cause) {
@@ -77,9 +81,13 @@ public final class SaslExchange {
     return server.isComplete();
   }
 
-  /** Returns the name of the authenticated user. Valid once the exchange is complete. */
-  public String user() {
-    return server.getAuthorizationID();
+  /**
+   * Returns the name of the authenticated user. Valid once the exchange is complete.
+   *
+   * @throws RefusedAuthenticationException if the client's identity maps to no user
+   */
+  public String user() throws RefusedAuthenticationException {
+    return check.userName(server.getAuthorizationID());
   }
 
   /** The delegation token that the client used. Valid once the exchange is complete. */

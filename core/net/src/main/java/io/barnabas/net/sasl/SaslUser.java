@@ -1,7 +1,9 @@
 package io.barnabas.net.sasl;
 
+import io.barnabas.world.World;
 import java.security.NoSuchAlgorithmException;
 import java.util.Map;
+import java.util.Optional;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
@@ -19,7 +21,23 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
  *
  * @param mechanism PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512
  */
-public record SaslUser(String mechanism, String name, Password password) {
+public record SaslUser(String mechanism, String name, Password password)
+    implements SaslAccount, SaslIdentity {
+  @Override
+  public Optional<String> userName() {
+    return Optional.of(name);
+  }
+
+  @Override
+  public SaslIdentity createIdentity(World world, String listener) {
+    return this;
+  }
+
+  @Override
+  public Started startAuthentication(String host, long timeoutNanos) throws SaslException {
+    return new Started(createSaslClient());
+  }
+
   /** Creates the SASL client for one authentication of this user at another node. */
   public SaslClient createSaslClient() throws SaslException {
     try {

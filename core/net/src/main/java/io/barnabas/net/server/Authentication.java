@@ -233,6 +233,11 @@ final class Authentication {
               .setAuthBytes(reply)
               .setSessionLifetimeMs(current.isComplete() ? current.sessionMs() : 0));
     } catch (RefusedAuthenticationException e) {
+      if (e.isTemporary()) {
+        fail(failureLogMessage(e));
+        call.close(failureLogMessage(e));
+        return;
+      }
       refuse(
           call,
           response
