@@ -175,6 +175,25 @@ class CommandLineTest {
   }
 
   @Test
+  void aConsumerThatIsStoppedLeavesItsGroup() throws Exception {
+    String topic = subject.newTopic(1, Map.of()).name();
+    String group = "group-of-" + topic;
+    String servers = subject.broker().bootstrapServers();
+    Path aside = Files.createDirectory(directory.resolve("stopped"));
+    Process stopped =
+        CommandLine.begin(aside, List.of("consume", topic, "-g", group, "-f", "-b", servers));
+    Await.until(
+        "the consumer has its partition",
+        60_000,
+        () -> run(new byte[0], "groups", "describe", group).output().contains("Stable"));
+
+    stopped.toHandle().destroy();
+
+    assertThat(CommandLine.end(aside, stopped).errors()).isEmpty();
+    assertThat(good("groups", "describe", group)).contains("Empty");
+  }
+
+  @Test
   void aGroupsOffsets() throws Exception {
     String topic = subject.newTopic(1, Map.of()).name();
     String group = "group-of-" + topic;

@@ -58,15 +58,16 @@ public sealed interface LogPosition {
 
   /**
    * Parses the user's text: {@code beginning}, {@code end}, an offset, a negative number of
-   * records, a date or time (of this machine's zone if it names none), or a duration.
+   * records, a date or time (of this machine's zone if it names none), or a duration. Kafka's words
+   * {@code earliest} and {@code latest} mean the beginning and the end.
    *
    * @throws InvalidArgumentException if it is none of these
    */
   static LogPosition parse(String text) {
-    if (text.equals("beginning")) {
+    if (text.equals("beginning") || text.equals("earliest")) {
       return new Beginning();
     }
-    if (text.equals("end")) {
+    if (text.equals("end") || text.equals("latest")) {
       return new End();
     }
     if (text.matches("-?[0-9]{1,18}")) {

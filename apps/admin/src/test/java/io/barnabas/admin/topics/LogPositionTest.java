@@ -16,6 +16,8 @@ class LogPositionTest {
   void parsesEveryFormOfPosition() {
     assertThat(LogPosition.parse("beginning")).isEqualTo(new LogPosition.Beginning());
     assertThat(LogPosition.parse("end")).isEqualTo(new LogPosition.End());
+    assertThat(LogPosition.parse("earliest")).isEqualTo(new LogPosition.Beginning());
+    assertThat(LogPosition.parse("latest")).isEqualTo(new LogPosition.End());
     assertThat(LogPosition.parse("17")).isEqualTo(new LogPosition.Offset(17));
     assertThat(LogPosition.parse("-3")).isEqualTo(new LogPosition.BeforeEnd(3));
     assertThat(LogPosition.parse("1970-01-01T00:00:01.5Z")).isEqualTo(new LogPosition.Time(1500));

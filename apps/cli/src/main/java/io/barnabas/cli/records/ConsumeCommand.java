@@ -142,7 +142,8 @@ public final class ConsumeCommand extends ClientCommand {
   @Override
   protected void run(ClientFactory cluster, Output out) {
     DecodeWarnings warnings = new DecodeWarnings(out, formats.choosesValueFormat());
-    try (Reports reports = cluster.reportsWithoutBrokerCheck()) {
+    try (ConsumerShutdown shutdown = new ConsumerShutdown();
+        Reports reports = cluster.reportsWithoutBrokerCheck()) {
       RecordPrinter printer =
           new RecordPrinter(
               offsets,
@@ -154,15 +155,16 @@ public final class ConsumeCommand extends ClientCommand {
               group != null,
               out);
       if (share || ack != null) {
-        queueWorker().run(cluster, printer);
+        queueWorker().run(cluster, printer, shutdown);
       } else {
-        consume(cluster, printer, out);
+        consume(cluster, printer, out, shutdown);
       }
     }
     warnings.printUndecodedTotal();
   }
 
-  private void consume(ClientFactory cluster, RecordPrinter printer, Output out) {
+  private void consume(
+      ClientFactory cluster, RecordPrinter printer, Output out, ConsumerShutdown shutdown) {
     LogPosition start = from == null ? new LogPosition.Beginning() : LogPosition.parse(from);
     if (fromBeginning && !(start instanceof LogPosition.Beginning)) {
       throw new InvalidArgumentException(
@@ -194,7 +196,7 @@ public final class ConsumeCommand extends ClientCommand {
       } else {
         consumer.subscribe(List.of(topic), new AssignedEnds(consumer, stop, ends));
       }
-      print(consumer, ends, printer, search);
+      print(consumer, ends, printer, search, shutdown);
     } catch (OffsetOutOfRangeException e) {
       throw new AdminException(
           "There is no such offset: " + e.offsetOutOfRangePartitions() + ".", e);
@@ -355,8 +357,11 @@ public final class ConsumeCommand extends ClientCommand {
       Consumer<byte[], byte[]> consumer,
       Map<TopicPartition, Long> ends,
       RecordPrinter printer,
-      Search search) {
-    while (search.matches() < max && (follow || !isAtEnd(consumer, ends))) {
+      Search search,
+      ConsumerShutdown shutdown) {
+    while (!shutdown.isRequested()
+        && search.matches() < max
+        && (follow || !isAtEnd(consumer, ends))) {
       Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_LIMIT)) {
         boolean isWanted = follow || record.offset() < end(ends, topicPartition(record));

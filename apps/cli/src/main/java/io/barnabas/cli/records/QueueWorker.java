@@ -49,7 +49,7 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
     }
   }
 
-  void run(ClientFactory cluster, RecordPrinter printer) {
+  void run(ClientFactory cluster, RecordPrinter printer, ConsumerShutdown shutdown) {
     try (Admin admin = cluster.admin()) {
       List<OffsetTarget> logs =
           OffsetTarget.read(
@@ -61,7 +61,8 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
       ShareConsumer<byte[], byte[]> consumer = cluster.shareConsumer(settings());
       try {
         consumer.subscribe(List.of(topic));
-        long printed = printAndAcknowledge(consumer, printer, () -> isFinished(admin, logs));
+        long printed =
+            printAndAcknowledge(consumer, printer, shutdown, () -> isFinished(admin, logs));
         if (printed == 0
             && logs.stream().anyMatch(it -> it.start() < it.end() && !started.contains(it.id()))) {
           ShellCommand reset =
@@ -107,9 +108,12 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
    * Returns the number of printed records.
    */
   private long printAndAcknowledge(
-      ShareConsumer<byte[], byte[]> consumer, RecordPrinter printer, BooleanSupplier isFinished) {
+      ShareConsumer<byte[], byte[]> consumer,
+      RecordPrinter printer,
+      ConsumerShutdown shutdown,
+      BooleanSupplier isFinished) {
     long printed = 0;
-    while (printed < maxRecords) {
+    while (printed < maxRecords && !shutdown.isRequested()) {
       ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_LIMIT);
       List<ConsumerRecord<byte[], byte[]>> wanted =
           StreamSupport.stream(records.spliterator(), false).limit(maxRecords - printed).toList();

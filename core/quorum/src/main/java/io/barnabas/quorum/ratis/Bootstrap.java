@@ -242,7 +242,8 @@ final class Bootstrap {
    */
   private String missingVotersMessage(List<Voter> missing) {
     String waiting =
-        "the voters %s do not respond yet. A new cluster begins once all voters run"
+        ("the voters %s do not respond yet. This node joins their cluster if they have one."
+                + " A new cluster begins once all voters run")
             .formatted(missing);
     return options.existingData().plan().isEmpty()
         ? waiting

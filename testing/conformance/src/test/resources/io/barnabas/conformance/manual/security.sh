@@ -14,6 +14,7 @@ exits 1 <<security: topics delete orders>>
 await grep -q 'User:alice .* may not DELETE' "${outputs[@]}"
 
 export BARNABAS_CLIENT_CONFIG=admin.properties
+run <<acls: --topic shop. --prefix...>> <<acls: --user billing>>
 run <<acls: --user alice>> <<acls: mirror-source...>> <<acls: mirror-target...>> <<delegation-tokens: --token-owner>>
 run <<quotas: quotas set --user>> <<quotas: quotas set --ip>>
 

@@ -128,7 +128,7 @@ final class RebalanceFindings {
     boolean goesOn = nowMs - triggers.getLast().timeMs() < GroupsReport.RECENT_MS;
     return Finding.of(
             GroupProblem.KEEPS_REBALANCING,
-            "The group %s has rebalanced %s in the last %s minutes."
+            "The group %s has rebalanced at least %s in the last %s minutes."
                 .formatted(
                     group, Amounts.count(rebalances, "time"), GroupThresholds.FAILURES_MS / 60_000))
         .withSeverity(goesOn ? Severity.WARNING : Severity.NOTE)

@@ -99,7 +99,9 @@ public final class SetAsideFindings {
     }
     return List.of(
         Step.onNode(
-            "See what such a folder has, on the machine of node %s.".formatted(newest.node()),
+            ("See what such a folder has, on the machine of node %s. The command exits with 1 if"
+                    + " the folder has corrupt batches.")
+                .formatted(newest.node()),
             ShellCommand.of("log dump --records", path.get())),
         Step.of("Delete the folder when you no longer need it. The node does not use it."));
   }
