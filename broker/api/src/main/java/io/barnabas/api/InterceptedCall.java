@@ -88,11 +88,6 @@ public record InterceptedCall(
   }
 
   @Override
-  public void markAwaitingReplication() {
-    call.markAwaitingReplication();
-  }
-
-  @Override
   public void respondNothing() {
     call.respondNothing();
   }

@@ -52,13 +52,6 @@ public interface Call {
     action.run();
   }
 
-  /**
-   * Tells the connection that this call's response waits for a round of replication, so that the
-   * connection may let the next Produce requests accumulate. Only the handler's own thread may call
-   * this, before the handler returns.
-   */
-  default void markAwaitingReplication() {}
-
   /** Completes the call without sending a response, as a Produce request with acks=0 requires. */
   void respondNothing();
 

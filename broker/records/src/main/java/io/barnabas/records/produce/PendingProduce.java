@@ -86,11 +86,6 @@ final class PendingProduce {
     ticket.whenAcknowledged(wait);
   }
 
-  /** Whether an append with acks=all has followers in its ISR. */
-  boolean waitsForFollowers() {
-    return waitsForFollowers;
-  }
-
   /** Starts to fsync and to replicate all appends. */
   void startFlushAndReplication() {
     for (int i = 0; i < awaited.size(); i++) {

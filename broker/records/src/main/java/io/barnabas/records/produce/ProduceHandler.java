@@ -181,7 +181,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
                     "produce-verified",
                     () -> {
                       try {
-                        var _ = append(request, Runnable::run, batches::guard);
+                        append(request, Runnable::run, batches::guard);
                       } catch (RuntimeException | Error e) {
                         Defects.rethrowIfFatal(e);
                         LOG.error("A defect: transactional records were not appended", e);
@@ -233,10 +233,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
    * handled its current burst of requests. It must run on the handler's thread.
    */
   private void appendInBurst(Request request, Guards guards) {
-    Call call = request.call();
-    if (append(request, call::runAfterProduceBurst, guards).waitsForFollowers()) {
-      call.markAwaitingReplication();
-    }
+    append(request, request.call()::runAfterProduceBurst, guards);
   }
 
   /**
@@ -244,7 +241,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
    *
    * @param starter decides when their fsync and replication begin
    */
-  private PendingProduce append(Request request, Executor starter, Guards guards) {
+  private void append(Request request, Executor starter, Guards guards) {
     Acks acks = acks(request.data().acks());
     PendingProduce pending =
         new PendingProduce(request.call(), leaders, acks, request.data().topicData().size());
@@ -265,7 +262,6 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       starter.execute(pending::startFlushAndReplication);
     }
     pending.respondWhenAcknowledged(world.clock(), request.data().timeoutMs());
-    return pending;
   }
 
   private static @Nullable Acks acks(short acks) {

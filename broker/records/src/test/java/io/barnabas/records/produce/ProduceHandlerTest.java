@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.simulated.Wire;
-import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.records.RecordsNode;
@@ -101,24 +100,6 @@ class ProduceHandlerTest {
                 .isGreaterThanOrEqualTo(TimeUnit.SECONDS.toNanos(2));
           }
         });
-  }
-
-  @Test
-  void onlyAPartitionWithFollowersInItsIsrLetsRequestsGather() {
-    run(node -> {
-      Uuid id = node.topic("t", 2, Map.of());
-      PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
-      node.apply(List.of(new MetadataRecord.PartitionChanged(id, 1, both, Causes.UNRECORDED)));
-      for (int partition : List.of(0, 1)) {
-        FakeCall call = new FakeCall(13);
-        node.handler(ApiKeys.PRODUCE)
-            .handle(
-                Wire.produce(id, partition, batch("x")).setAcks((short) -1).setTimeoutMs(100),
-                call);
-        assertThat(call.isAwaitingFollowers()).isEqualTo(partition == 1);
-        var _ = call.await(ProduceResponseData.class);
-      }
-    });
   }
 
   @Test

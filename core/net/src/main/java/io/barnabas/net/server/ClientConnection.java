@@ -88,7 +88,7 @@ final class ClientConnection {
     writer = new ResponseWriter(connection, shared.pool());
     responses = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Responding());
     readPauses = new ReadPauses(shared.world());
-    burst = new ProduceBurst(shared.world().clock(), responses, readPauses, this::runCallbacks);
+    burst = new ProduceBurst(this::runCallbacks);
     memory =
         shared.waiting().openAccount(() -> end("it has waited longest, and the heap is scarce"));
     tracker = shared.clients().newConnectionTracker();
@@ -356,7 +356,7 @@ final class ClientConnection {
         }
         processRequest();
         if (burst.hasDeferredActions() && !frames.hasBufferedRequestOf(ApiKeys.PRODUCE)) {
-          endBurst();
+          burst.runDeferredActions();
         }
       }
       if (draining) {
@@ -372,23 +372,9 @@ final class ClientConnection {
     }
   }
 
-  private void endBurst() throws IOException {
-    // Letting requests accumulate does not help with TLS, because one read returns only one TLS
-    // record.
-    if (burst.isReplicated()
-        && frames.couldReadMoreAtOnce()
-        && !(connection instanceof TlsConnection || connection instanceof NodeConnection)) {
-      flushBeforeBlocking();
-      burst.pauseToAccumulateRequests();
-    } else {
-      burst.runDeferredActions();
-    }
-  }
-
   private void processRequest() throws IOException, MalformedRequestException, CloseException {
     long receivedNanos = shared.world().clock().nanoTime();
     ByteBuffer frame = frames.bytes().duplicate().limit(frames.frameEnd());
-    burst.addRequestBytes(frame.remaining());
     if (authentication != null) {
       if (authentication.expectsRawToken()) {
         respondToBareToken(authentication, frame);

@@ -31,12 +31,6 @@ final class FrameReader {
   /** Reading ahead grows the buffer to at most this size. Only a longer request needs more. */
   private static final int MAX_READ_AHEAD_BYTES = 256 * 1024;
 
-  /**
-   * After one large request, a client counts as batching well by itself for this many requests. Its
-   * requests are not left to accumulate in the socket during that time.
-   */
-  private static final int BATCHING_FRAMES = 1_000;
-
   private static final int GROWTH = 4;
 
   /** The buffer shrinks after this many reads that filled at most a quarter of it. */
@@ -60,13 +54,6 @@ final class FrameReader {
   private @Nullable UnauthenticatedShare unauthenticatedShare;
 
   private int frameEnd;
-  private int batchingFrames;
-
-  /**
-   * Whether the last socket read filled all the space that it was offered, so that more bytes may
-   * be waiting.
-   */
-  private boolean wasFilled;
 
   private int wantedCapacity = FIRST_BYTES;
   private int spareFillings;
@@ -143,8 +130,6 @@ final class FrameReader {
       incompleteLargeFrameNumber = -1;
     }
     bytes.position(bytes.position() + Integer.BYTES);
-    batchingFrames =
-        length > MAX_READ_AHEAD_BYTES / 2 ? BATCHING_FRAMES : Math.max(0, batchingFrames - 1);
     frameEnd = bytes.position() + length;
     return true;
   }
@@ -169,14 +154,6 @@ final class FrameReader {
     return left >= Short.BYTES
         && bytes.getInt(frameEnd) <= left
         && bytes.getShort(frameEnd + Integer.BYTES) == api.id;
-  }
-
-  /**
-   * Returns whether everything that the client has sent is handled, and its recent requests are
-   * small enough for one read to fetch several.
-   */
-  boolean couldReadMoreAtOnce() {
-    return !wasFilled && bytes.limit() == frameEnd && batchingFrames == 0;
   }
 
   /**
@@ -282,7 +259,6 @@ final class FrameReader {
       int mostBytes = isAuthenticated ? MAX_READ_AHEAD_BYTES : RequestMemory.SMALL_BYTES;
       wantedCapacity = Math.max(wantedCapacity, Math.min(end * GROWTH, mostBytes));
     }
-    wasFilled = end == room;
     reads++;
     readCount = reads;
     return true;

@@ -479,11 +479,6 @@ final class PendingCall implements Call {
   }
 
   @Override
-  public void markAwaitingReplication() {
-    session.burst().markAwaitingReplication();
-  }
-
-  @Override
   public void respondNothing() {
     releaseQueuedHeap();
     session.responses().completeCall(this, null, null);

@@ -11,7 +11,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -426,30 +425,6 @@ final class ResponseQueue {
       while (!queue.isEmpty() && !ended) {
         monitor.await();
       }
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  /**
-   * Waits until all queued responses are sent or the deadline passes. Returns whether the queue is
-   * empty.
-   */
-  boolean awaitEmpty(long deadlineNanos) {
-    monitor.lock();
-    try {
-      while (!queue.isEmpty() && monitor.awaitUntil(deadlineNanos)) {}
-      return queue.isEmpty();
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  /** Returns the number of queued calls if all of them are Produce requests, and otherwise 0. */
-  int countIfOnlyProduce() {
-    monitor.lock();
-    try {
-      return queue.stream().allMatch(call -> call.api() == ApiKeys.PRODUCE) ? queue.size() : 0;
     } finally {
       monitor.unlock();
     }

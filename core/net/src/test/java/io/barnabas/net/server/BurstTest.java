@@ -26,8 +26,6 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * When the actions of Produce requests run. In the events, P is the handler of a Produce request, !
@@ -159,55 +157,6 @@ class BurstTest {
       sleepMs(1);
       assertThat(events).hasToString("PPPP!!!!P!");
     });
-  }
-
-  /** Sends so many requests twice, then one during their round and one just after it. */
-  private void fillWindowTwice(int window, Runnable duringRound, Runnable duringPause) {
-    run(client -> {
-      send(client, produces(window));
-      sleepMs(2 * ROUND_MS);
-      events.setLength(0);
-      send(client, produces(window));
-      sleepMs(1);
-      events.setLength(0);
-      send(client, produce());
-      sleepMs(1);
-      duringRound.run();
-      sleepMs(ROUND_MS);
-      send(client, produce());
-      sleepMs(1);
-      duringPause.run();
-      sleepMs(ROUND_MS / 2);
-    });
-  }
-
-  @Test
-  void afterAFullWindowThatAwaitsFollowersTheNextRequestsShareARound() {
-    inHandler = Call::markAwaitingReplication;
-    Runnable nothingIsRead = () -> assertThat(events).isEmpty();
-
-    fillWindowTwice(Gathering.WINDOW, nothingIsRead, nothingIsRead);
-
-    assertThat(events).hasToString("PP!!");
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {Gathering.WINDOW - 2, Gathering.WINDOW + 1})
-  void aProducerThatCanSendMoreDoesNotWait(int inFlight) {
-    inHandler = Call::markAwaitingReplication;
-
-    fillWindowTwice(
-        inFlight,
-        () -> assertThat(events).hasToString("P!"),
-        () -> assertThat(events).hasToString("P!P!"));
-  }
-
-  @Test
-  void aFullWindowThatAwaitsNoFollowersDoesNotWait() {
-    fillWindowTwice(
-        Gathering.WINDOW,
-        () -> assertThat(events).hasToString("P!"),
-        () -> assertThat(events).hasToString("P!P!"));
   }
 
   @Test

@@ -39,7 +39,6 @@ public final class FakeCall implements Call {
   private long heldNanos;
   private ClientActivity activity = ClientActivity.NONE;
   private boolean disconnected;
-  private boolean awaitsFollowers;
   private @Nullable Runnable onDisconnect;
   private @Nullable Runnable onDrain;
 
@@ -191,16 +190,6 @@ public final class FakeCall implements Call {
     }
     assertThat(bytes.position()).isEqualTo(stored.sizeInBytes());
     return MemoryRecords.readableRecords(bytes.flip());
-  }
-
-  @Override
-  public void markAwaitingReplication() {
-    awaitsFollowers = true;
-  }
-
-  /** Whether the handler has called {@link #awaitsFollowers}. */
-  public boolean isAwaitingFollowers() {
-    return awaitsFollowers;
   }
 
   @Override
