@@ -31,14 +31,6 @@ import org.apache.kafka.common.protocol.Message;
 final class ResponseErrors {
   private static final Set<String> CODES = Set.of("errorCode", "partitionErrorCode");
 
-  /**
-   * Errors that are normal steps of a protocol, which healthy clients get too. They are not
-   * recorded as a client's refusals.
-   */
-  private static final Set<Errors> ROUTINE =
-      Set.of(
-          Errors.MEMBER_ID_REQUIRED, Errors.REBALANCE_IN_PROGRESS, Errors.CONCURRENT_TRANSACTIONS);
-
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
         @Override
@@ -115,9 +107,26 @@ final class ResponseErrors {
       recordTopicRefusal(topic, client);
     } else if (code != 0
         && !(part instanceof MetadataResponsePartition)
-        && !ROUTINE.contains(Errors.forCode(code))) {
+        && !isRoutine(Errors.forCode(code))) {
       client.recordRefusal(RefusedRequest.of(api, Errors.forCode(code)));
     }
+  }
+
+  /**
+   * Returns whether healthy clients get this error as a normal step of the protocol. Kafka's admin
+   * client finds the type of a group by trying one describe request after another. Many
+   * applications create their topics at every start, and scripts elect preferred leaders regularly.
+   */
+  private boolean isRoutine(Errors error) {
+    return switch (error) {
+      case MEMBER_ID_REQUIRED, REBALANCE_IN_PROGRESS, CONCURRENT_TRANSACTIONS -> true;
+      case TOPIC_ALREADY_EXISTS, ELECTION_NOT_NEEDED -> true;
+      case GROUP_ID_NOT_FOUND ->
+          api == ApiKeys.CONSUMER_GROUP_DESCRIBE
+              || api == ApiKeys.SHARE_GROUP_DESCRIBE
+              || api == ApiKeys.STREAMS_GROUP_DESCRIBE;
+      default -> false;
+    };
   }
 
   /**

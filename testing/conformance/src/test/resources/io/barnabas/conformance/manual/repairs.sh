@@ -20,7 +20,7 @@ stop node
 run <<files: log offsets>>
 corrupt data/orders-0/00000000000000000000.log 100
 serve node './barnabas start'
-exits 1 './barnabas consume orders --max 1'
+exits 1 './barnabas consume orders'
 await eval '[[ $(./barnabas explain topic orders) = *"has lost"* ]]'
 exits 3 <<corrupt-replica: explain topic orders>>
 shows 'orders-0 has lost acknowledged records'
