@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-net</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
       <artifactId>barnabas-balancer</artifactId>
     </dependency>
     <dependency>

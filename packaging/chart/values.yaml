@@ -80,6 +80,12 @@ tls:
   # A pod with an empty volume waits until the certificate covers the names that its node advertises.
   awaitNames: true
 
+# Lets clients also authenticate with Kerberos, at the listeners that have authentication.
+kerberos:
+  # A Secret with krb5.conf and keytab. The keytab has a principal SERVICE/HOST for each host name that clients connect to.
+  secretName: ""
+  serviceName: kafka
+
 # SCRAM users, such as {name: alice, secretName: alice}. The password's key is "password", unless you give a key.
 users: []
 acls:

@@ -18,6 +18,7 @@ external:
   externalTrafficPolicy: Local
 internal: {tls: true, secretName: nodes}
 tls: {issuerRef: {name: ca, kind: ClusterIssuer}, extraNames: [log.example.org, 192.0.2.7]}
+kerberos: {secretName: kerberos, serviceName: log}
 users: [{name: alice, secretName: alice}, {name: bob@example.org, secretName: users, key: bob}]
 acls: {enabled: true, superUsers: [alice]}
 racks: {fromZones: false, byNode: {"0": a}}

@@ -9,7 +9,14 @@ controller.quorum.voters={{ join "," $voters }}
 listener.security.protocol.map=CLIENT:{{ include "barnabas.protocol" .Values.clients }},INTERNAL:{{ $internal }},CONTROLLER:{{ $internal }}
 {{- if .Values.external.enabled }},EXTERNAL:{{ include "barnabas.protocol" .Values.external }}{{ end }}
 inter.broker.listener.name=INTERNAL
-sasl.enabled.mechanisms=SCRAM-SHA-512,SCRAM-SHA-256
+sasl.enabled.mechanisms=SCRAM-SHA-512,SCRAM-SHA-256{{ if (.Values.kerberos).secretName }},GSSAPI
+sasl.kerberos.service.name={{ .Values.kerberos.serviceName | default "kafka" }}
+{{- /* User:node is a super user, so no Kerberos principal may get that name. */}}
+sasl.kerberos.principal.to.local.rules=RULE:[1:$1](node)s/node/kerberos-node/,RULE:[2:$1](node)s/node/kerberos-node/,DEFAULT
+{{- range .Values.external.enabled | ternary (list "client" "external") (list "client") }}
+listener.name.{{ . }}.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="/etc/barnabas/kerberos/keytab" principal="*";
+{{- end }}
+{{- end }}
 {{- /* With SCRAM, every user of the cluster could authenticate as a node. PLAIN knows only the user in the node's settings. */}}
 listener.name.internal.sasl.enabled.mechanisms=PLAIN
 listener.name.controller.sasl.enabled.mechanisms=PLAIN

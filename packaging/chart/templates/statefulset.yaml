@@ -106,6 +106,10 @@ spec:
             {{- if $tlsSecret }}
             - {name: tls, mountPath: /etc/barnabas/tls}
             {{- end }}
+            {{- if (.Values.kerberos).secretName }}
+            - {name: kerberos, mountPath: /etc/barnabas/kerberos}
+            - {name: kerberos, mountPath: /etc/krb5.conf, subPath: krb5.conf}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -123,6 +127,9 @@ spec:
         - {name: racks, configMap: {name: {{ $name }}-racks, optional: true}}
         {{- if $tlsSecret }}
         - {name: tls, secret: {secretName: {{ quote $tlsSecret }}}}
+        {{- end }}
+        {{- with (.Values.kerberos).secretName }}
+        - {name: kerberos, secret: {secretName: {{ quote . }}, items: [{key: keytab, path: keytab}, {key: krb5.conf, path: krb5.conf}]}}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}

@@ -1,5 +1,6 @@
 package io.barnabas.admin;
 
+import io.barnabas.net.sasl.KerberosFailure;
 import io.barnabas.world.Printable;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -28,6 +29,9 @@ public final class ErrorMessages {
   }
 
   private static String describe(Throwable reason) {
+    if (!(reason instanceof AdminException) && KerberosFailure.isFromKerberos(reason)) {
+      return "Kerberos authentication failed: %s.".formatted(KerberosFailure.explain(reason));
+    }
     String message = reason.getMessage();
     String text =
         message == null || message.isBlank() ? reason.getClass().getSimpleName() : message;

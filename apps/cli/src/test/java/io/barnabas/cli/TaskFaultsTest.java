@@ -9,6 +9,7 @@ import static io.barnabas.log.settings.LogDeclarations.JOURNAL_FILES;
 import static io.barnabas.log.settings.LogDeclarations.REPLICA_DELETIONS;
 import static io.barnabas.log.settings.LogDeclarations.RETENTION;
 import static io.barnabas.net.NetworkDeclarations.ACCEPTING;
+import static io.barnabas.net.NetworkDeclarations.KERBEROS_TICKETS;
 import static io.barnabas.net.NetworkDeclarations.TOKEN_KEYS;
 import static io.barnabas.quorum.QuorumDeclarations.METADATA_SNAPSHOTS;
 import static io.barnabas.server.tasks.ServerDeclarations.METADATA_NOTES;
@@ -54,7 +55,9 @@ class TaskFaultsTest {
           COORDINATOR_TIMERS,
           "Only a defect makes it fail.",
           CONSISTENCY_CHECKS,
-          "Only a defect makes it fail. ReplicaMutationsTest plants some.");
+          "Only a defect makes it fail. ReplicaMutationsTest plants some.",
+          KERBEROS_TICKETS,
+          "It needs a KDC, which KerberosClusterTest stops.");
 
   private static final String EXPLAIN = "explain cluster --json";
   private static final String NO_FILES = "Too many open files";

@@ -12,6 +12,7 @@ import io.barnabas.mirror.control.MirrorLoopContext;
 import io.barnabas.mirror.control.MirrorLoops;
 import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.net.Access;
+import io.barnabas.net.sasl.KerberosIdentity;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
 import io.barnabas.reports.mirror.MirrorsQuery;
@@ -20,6 +21,7 @@ import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.World;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
@@ -37,6 +39,7 @@ public final class MirrorFeature implements Feature {
    * Creates the feature without starting any thread.
    *
    * @param world must have the plain network, which has none of this cluster's credentials
+   * @param kerberos the node's credentials for sources with Kerberos, if it has any
    */
   public MirrorFeature(
       World world,
@@ -44,10 +47,11 @@ public final class MirrorFeature implements Feature {
       Controller controller,
       Replicas replicas,
       InternalClient client,
-      AuditLog audit) {
+      AuditLog audit,
+      Optional<KerberosIdentity> kerberos) {
     this.world = world;
     this.controller = controller;
-    SourceResources sources = new SourceResources(world, live.atStart());
+    SourceResources sources = new SourceResources(world, live.atStart(), kerberos);
     led = new LedPartitions(world, live.atStart().nodeId(), replicas, sources);
     reports = new MirrorReports(controller::image, led);
     node =

@@ -19,6 +19,7 @@ import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.security.acl.AclAdmission;
 import io.barnabas.security.controller.ControllerPort;
 import io.barnabas.security.credentials.InitialUsers;
+import io.barnabas.security.credentials.KerberosLogins;
 import io.barnabas.security.credentials.StoredCredentials;
 import io.barnabas.security.handlers.SecurityFeature;
 import io.barnabas.security.listeners.CertificateReloader;
@@ -53,6 +54,7 @@ public final class NodeSecurity {
   private final AclAdmission admission;
   private final StoredCredentials credentials = new StoredCredentials();
   private final ListenerNetworks networks;
+  private final KerberosLogins kerberos;
   private final BoundListeners listeners;
   private final RareLog failedLogins;
 
@@ -76,6 +78,8 @@ public final class NodeSecurity {
     admission = new AclAdmission(settings, world, audit);
     SecurityGaps.find(settings).forEach(LOG::warn);
     networks = ListenerNetworks.of(world, settings, port);
+    kerberos = new KerberosLogins(world, settings, networks.identities());
+    lifecycle.add("The Kerberos logins", kerberos).start();
     lifecycle.add("The reload of certificates", new CertificateReloader(world, settings, networks));
     listeners =
         lifecycle.add("The listeners", ListenerBinder.bind(world, settings, networks, credentials));
@@ -85,6 +89,10 @@ public final class NodeSecurity {
   /** Returns the component that authorizes each request by the ACLs. */
   public Admission admission() {
     return admission;
+  }
+
+  public KerberosLogins kerberos() {
+    return kerberos;
   }
 
   /** The bound listeners, which accept no connections yet. */

@@ -251,6 +251,7 @@ public final class Node implements AutoCloseable {
         lifecycle.add("The controller", control.start(opened, directories, this::fail));
     controller.onLeadership(voters::onLeadershipChange);
     security.follow(controller::image);
+    security.kerberos().follow(() -> live.asOf(controller.image()));
     MetadataCatchUp.await(world, opened.quorum(), controller, ended);
     controller.logEventsFor(nodeId());
     data.checkAgainst(controller.image());

@@ -153,6 +153,7 @@ public final class NodeCatalog {
           NetworkDeclarations.ACCEPTING,
           NetworkDeclarations.CERTIFICATES,
           NetworkDeclarations.TOKEN_KEYS,
+          NetworkDeclarations.KERBEROS_TICKETS,
           ServerDeclarations.HOST_LOOKUPS,
           ServerDeclarations.AUDIT_TOPIC);
 

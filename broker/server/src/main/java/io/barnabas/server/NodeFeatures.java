@@ -104,7 +104,9 @@ record NodeFeatures(
     TieringFeature tiering =
         new TieringFeature(
             world, live, controller, replicas, client, groups::loadedOffsets, pipeline::topic);
-    MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client, audit);
+    MirrorFeature mirror =
+        new MirrorFeature(
+            world, live, controller, replicas, client, audit, security.kerberos().ofMirrors());
     var schemas = new SchemasFeature(world, settings, images, registry(client, lifecycle));
     var storage = new NodeStorage(replicas, directories, DiskHealth.HUNG_NANOS);
     var diagnostics = new DiagnosticsFeature(world, live, controller, storage);

@@ -133,12 +133,6 @@ final class KafkaSettingsTable {
       replica.socket.timeout.ms INT 30000 *
       request.timeout.ms INT 30000 *
       sasl.client.callback.handler.class CLASS - *
-      sasl.kerberos.kinit.cmd STRING /usr/bin/kinit * live
-      sasl.kerberos.min.time.before.relogin LONG 60000 * live
-      sasl.kerberos.principal.to.local.rules LIST DEFAULT * live
-      sasl.kerberos.service.name STRING - * live
-      sasl.kerberos.ticket.renew.jitter DOUBLE 0.05 * live
-      sasl.kerberos.ticket.renew.window.factor DOUBLE 0.8 * live
       sasl.login.callback.handler.class CLASS - *
       sasl.login.class CLASS - *
       sasl.login.connect.timeout.ms INT - *

@@ -9,8 +9,8 @@ public final class MissingFeatures {
    * The message for settings that ask for a SASL mechanism or a plug-in class that Barnabas lacks.
    */
   public static final String SASL =
-      "Clients authenticate with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM:"
-          + " there are no Kerberos and no classes of your own.";
+      "Clients authenticate with SASL PLAIN, SCRAM, OAUTHBEARER and GSSAPI, nodes with PLAIN, SCRAM"
+          + " and GSSAPI: there are no classes of your own.";
 
   static final String QUOTAS = "The quotas that 'barnabas quotas' sets are enforced, no others.";
   static final String POLICIES =

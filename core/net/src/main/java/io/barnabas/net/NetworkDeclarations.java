@@ -81,5 +81,13 @@ public final class NetworkDeclarations {
               "Tokens with new keys are refused.",
               "Check sasl.oauthbearer.jwks.endpoint.url, and what it names.");
 
+  public static final BackgroundTask KERBEROS_TICKETS =
+      BackgroundTask.named(
+              "KERBEROS_TICKETS", Retries.AT_INTERVALS, "renews the node's Kerberos tickets")
+          .whileFailing(
+              "Once a ticket has expired, the node cannot open connections with it to other nodes"
+                  + " or to a mirror's source. Open connections continue until their sessions end.",
+              "Check the KDC, the keytab and the clocks. See docs/operating/kerberos.md.");
+
   private NetworkDeclarations() {}
 }

@@ -23,6 +23,7 @@ enum ForeignClient {
   JAVASCRIPT_SERIALIZERS(
       "Node.js, and run 'npm install' in testing/conformance/src/test/javascript"),
   KAFKAJS("Node.js, and run 'npm install' in testing/conformance/src/test/javascript"),
+  KERBEROS("Debian's KDC and libsasl2-modules-gssapi-mit, as .ci/install does"),
   BROWSER("Debian's chromium and chromium-driver"),
 
   /** Kafka's Java clients before 3.9.1 authenticate only with a JDK of their time. */
@@ -75,6 +76,7 @@ enum ForeignClient {
           List.of("test", "-d", "src/test/javascript/node_modules/@confluentinc/schemaregistry");
       case KAFKAJS ->
           List.of("node", "-e", "require('./src/test/javascript/node_modules/kafkajs')");
+      case KERBEROS -> List.of("test", "-x", Kdc.PROGRAMS + "/sbin/krb5kdc");
       case BROWSER -> List.of("sh", "-c", "command -v chromium && command -v chromedriver");
       case OLD_JAVA -> List.of(oldJava(), "-version");
     };

@@ -24,7 +24,14 @@ record ManualScript(String text, List<String> statements) {
 
   /** The scripts that {@link ManualWalkTest} runs. */
   static List<String> walks() {
-    return List.of("node.sh", "features.sh", "cluster.sh", "security.sh", "kafka.sh", "repairs.sh");
+    return List.of(
+        "node.sh",
+        "features.sh",
+        "cluster.sh",
+        "security.sh",
+        "kafka.sh",
+        "repairs.sh",
+        "kerberos.sh");
   }
 
   static ManualScript read(String name, List<ManualPage> pages) throws IOException {

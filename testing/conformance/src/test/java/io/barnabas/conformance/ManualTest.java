@@ -29,7 +29,7 @@ class ManualTest {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
   private static final Pattern SETTING =
       Pattern.compile(
-          "(?:listener\\.name\\.\\w+\\.(?:plain\\.|oauthbearer\\.)?)?"
+          "(?:listener\\.name\\.\\w+\\.(?:plain\\.|oauthbearer\\.|gssapi\\.)?)?"
               + "([a-z]+(?:\\.[a-z0-9]+)+)(?:=.*)?");
 
   private static final String FILE_OR_PROVIDER =

@@ -63,6 +63,16 @@ public final class RawSasl {
     return true;
   }
 
+  /** Authenticates with a client that has made its first token. The node must accept it. */
+  public static void complete(RawClient client, SaslClient sasl, byte[] firstToken)
+      throws IOException {
+    handshake(client, sasl.getMechanismName());
+    byte[] challenge = taken(client, firstToken);
+    while (!sasl.isComplete()) {
+      challenge = taken(client, sasl.evaluateChallenge(challenge));
+    }
+  }
+
   private static void tell(Callback[] asked, String user, String password) {
     for (Callback each : asked) {
       if (each instanceof NameCallback name) {

@@ -86,6 +86,7 @@ class ArchitectureTest {
                   "metadata",
                   "reports",
                   "formats",
+                  "net",
                   "balancer",
                   "mirror",
                   "security")),

@@ -26,6 +26,8 @@ final class LibrdkafkaSettings {
           "sasl.mechanisms",
           "sasl.username",
           "sasl.password",
+          "sasl.kerberos.keytab",
+          "sasl.kerberos.principal",
           "ssl.ca.location",
           "ssl.ca.pem",
           "ssl.certificate.location",
@@ -35,6 +37,8 @@ final class LibrdkafkaSettings {
           "ssl.crl.location",
           "ssl.curves.list",
           "ssl.sigalgs.list");
+
+  private static final String KEYTAB = "sasl.kerberos.keytab";
 
   /** Restrictions of TLS that the Java clients have no settings for. */
   private static final List<String> UNSUPPORTED =
@@ -84,8 +88,15 @@ final class LibrdkafkaSettings {
     if (get("sasl.jaas.config").isPresent()) {
       return;
     }
-    if (get("sasl.username").isEmpty()
+    if (get("sasl.username").or(() -> get(KEYTAB)).isEmpty()
         && System.getProperty("java.security.auth.login.config") != null) {
+      return;
+    }
+    boolean namesKerberos =
+        mechanism.isPresent()
+            || settings.keySet().stream().anyMatch(it -> it.startsWith("sasl.kerberos."));
+    if (namesKerberos && mechanism.orElse("GSSAPI").equals("GSSAPI")) {
+      translateKerberos();
       return;
     }
     Class<?> module =
@@ -96,13 +107,29 @@ final class LibrdkafkaSettings {
               throw new AdminException(
                   "For SASL the client's file needs sasl.jaas.config, or sasl.username and"
                       + " sasl.password with sasl.mechanism=PLAIN, SCRAM-SHA-256 or"
-                      + " SCRAM-SHA-512.");
+                      + " SCRAM-SHA-512, or sasl.mechanism=GSSAPI for Kerberos.");
         };
     settings.put(
         "sasl.jaas.config",
         "%s required username=%s password=%s;"
             .formatted(
                 module.getName(), quotedValueOf("sasl.username"), quotedValueOf("sasl.password")));
+  }
+
+  /** Logs in with the keytab if there is one, and otherwise with the ticket of kinit. */
+  private void translateKerberos() {
+    String options =
+        get(KEYTAB).isPresent()
+            ? "useKeyTab=true keyTab=%s principal=%s"
+                .formatted(quotedValueOf(KEYTAB), quotedValueOf("sasl.kerberos.principal"))
+            : "useTicketCache=true";
+    settings.put(
+        "sasl.jaas.config",
+        "com.sun.security.auth.module.Krb5LoginModule required doNotPrompt=true %s;"
+            .formatted(options));
+    settings.putIfAbsent("sasl.kerberos.service.name", "kafka");
+    // In librdkafka this is a command line for the shell, and in Java the path of a program.
+    settings.remove("sasl.kerberos.kinit.cmd");
   }
 
   private String quotedValueOf(String name) {

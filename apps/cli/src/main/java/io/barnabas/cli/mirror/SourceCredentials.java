@@ -30,6 +30,8 @@ final class SourceCredentials {
   private static final String PROTOCOL = "security.protocol";
   private static final String MECHANISM = "sasl.mechanism";
   private static final String JAAS = "sasl.jaas.config";
+  private static final String GSSAPI = "GSSAPI";
+  private static final String SERVICE_NAME = "sasl.kerberos.service.name";
   private static final String TRUSTED = "ssl.truststore.certificates";
   private static final String KEY = "ssl.keystore.key";
   private static final String CHAIN = "ssl.keystore.certificate.chain";
@@ -56,7 +58,7 @@ final class SourceCredentials {
     copy(PROTOCOL, "client.id", "request.timeout.ms");
     String protocol = given.getOrDefault(PROTOCOL, "");
     if (protocol.startsWith("SASL")) {
-      addUser();
+      addUser(warnings);
     }
     if (protocol.endsWith("SSL")) {
       copy(TRUSTED, KEY, CHAIN, KEY_PASSWORD, "ssl.endpoint.identification.algorithm");
@@ -83,7 +85,12 @@ final class SourceCredentials {
     return Optional.ofNullable(given.get(name)).filter(value -> !value.isEmpty());
   }
 
-  private void addUser() {
+  private void addUser(Consumer<String> warnings) {
+    if (get(MECHANISM).orElse(GSSAPI).equals(GSSAPI)
+        && !jaasOptionsIfGiven().containsKey("username")) {
+      addKerberos(warnings);
+      return;
+    }
     Map<String, ?> options = jaasOptions();
     if (get(MECHANISM).orElse("").matches("PLAIN|SCRAM-SHA-(256|512)")
         && !Boolean.parseBoolean(String.valueOf(options.get("tokenauth")))
@@ -95,8 +102,27 @@ final class SourceCredentials {
     } else {
       throw new AdminException(
           "For SASL a mirror needs a user and a password, with sasl.mechanism=PLAIN,"
-              + " SCRAM-SHA-256 or SCRAM-SHA-512.");
+              + " SCRAM-SHA-256 or SCRAM-SHA-512, or it needs sasl.mechanism=GSSAPI.");
     }
+  }
+
+  /** Sends only the service's name, because the nodes log in with a keytab of their own. */
+  private void addKerberos(Consumer<String> warnings) {
+    Map<String, ?> options = jaasOptionsIfGiven();
+    sent.put(MECHANISM, GSSAPI);
+    if (options.get("serviceName") instanceof String name) {
+      sent.put(SERVICE_NAME, name);
+    }
+    copy(SERVICE_NAME);
+    if (options.containsKey("principal")) {
+      warnings.accept(
+          "The nodes log in to Kerberos with their mirror.kerberos.jaas.config, not with the"
+              + " principal in --from-config.");
+    }
+  }
+
+  private Map<String, ?> jaasOptionsIfGiven() {
+    return get(JAAS).isPresent() ? jaasOptions() : Map.of();
   }
 
   private Map<String, ?> jaasOptions() {

@@ -72,8 +72,9 @@ public final class NodeCluster implements Cluster {
           Code.FORBIDDEN,
           settings.cluster().isBroker()
               ? "The cluster has authentication, but the console has no listener to sign in at. It"
-                  + " cannot use client certificates: give this node a SASL listener that requires"
-                  + " none, and check console.listener.name."
+                    + " cannot use Kerberos or client certificates: give this node a SASL listener"
+                    + " with passwords or tokens that requires no certificate, and check"
+                    + " console.listener.name."
               : "This node is only a controller, so it cannot connect to brokers that have TLS or"
                   + " authentication. Open the console of a broker.");
     }

@@ -18,6 +18,7 @@ import io.barnabas.world.Counters;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.CertificateExpiry;
 import io.barnabas.world.tasks.TaskStatus.Outcomes;
+import io.barnabas.world.tasks.TicketExpiry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,6 +78,7 @@ public final class Metrics {
     writeNodeMetrics(text);
     writeTaskMetrics(text);
     writeCertificateExpiries(text);
+    writeTicketExpiries(text);
     new ProcessMetrics(files, world.heap()).write(text);
     Optional<NodeParts> parts = watch.parts();
     if (parts.isPresent()) {
@@ -312,6 +314,17 @@ public final class Metrics {
         "When the first certificate in a listener's chain expires, in seconds since 1970.");
     for (CertificateExpiry each : world.tasks().certificates()) {
       text.sample(Labels.of("listener", each.listener()), each.expiresMs() / 1_000);
+    }
+  }
+
+  private void writeTicketExpiries(MetricText text) throws IOException {
+    text.begin(
+        "barnabas_kerberos_ticket_expiry_timestamp_seconds",
+        MetricType.GAUGE,
+        "When the node's Kerberos ticket for a listener or for mirrors expires, in seconds since"
+            + " 1970.");
+    for (TicketExpiry each : world.tasks().tickets()) {
+      text.sample(Labels.of("purpose", each.purpose()), each.expiresMs() / 1_000);
     }
   }
 

@@ -63,6 +63,7 @@ public record SaslLogins(
   public List<String> methods() {
     return listeners.values().stream()
         .flatMap(servers -> servers.mechanisms().stream())
+        .filter(mechanism -> !mechanism.equals(SaslServers.GSSAPI))
         .map(mechanism -> WITH_PASSWORD.contains(mechanism) ? "password" : "token")
         .distinct()
         .sorted()

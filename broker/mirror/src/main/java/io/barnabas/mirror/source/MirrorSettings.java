@@ -32,6 +32,13 @@ public final class MirrorSettings {
               "The bootstrap servers, as HOST:PORT, of the sources to which values of"
                   + " mirror.config.providers may be sent.");
 
+  static final Setting<List<String>> KERBEROS_SOURCES =
+      DECLARE
+          .ofList("mirror.kerberos.sources", "")
+          .doc(
+              "The bootstrap servers, as HOST:PORT, of the sources at which mirrors may"
+                  + " authenticate with the Kerberos principal of mirror.kerberos.jaas.config.");
+
   public static final Declarations ALL = DECLARE.build(MirrorSettings::check);
 
   private MirrorSettings() {}

@@ -6,7 +6,6 @@ import io.barnabas.world.Network;
 import io.barnabas.world.World;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,10 +52,10 @@ public final class SourceConnector {
    * @throws InvalidConfigurationException with a sentence that repeats no value
    */
   static SourceConnector of(
-      World world, String bootstrapServers, Map<String, String> settings, ResponseMemory memory) {
+      World world, String bootstrapServers, SourceSettings settings, ResponseMemory memory) {
     List<InetSocketAddress> bootstrap =
         Stream.of(bootstrapServers.split(",", -1)).map(each -> parse(each.strip())).toList();
-    return new SourceConnector(world, bootstrap, new SourceSettings(settings), memory);
+    return new SourceConnector(world, bootstrap, settings, memory);
   }
 
   private static InetSocketAddress parse(String server) {

@@ -1,10 +1,13 @@
 package io.barnabas.mirror.source;
 
 import io.barnabas.metadata.MirrorSource;
+import io.barnabas.net.sasl.KerberosIdentity;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +26,7 @@ public final class SourceResources {
 
   private final World world;
   private final NodeSettings node;
+  private final Optional<KerberosIdentity> kerberos;
   private final ResponseMemory memory = ResponseMemory.ofNode();
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -34,7 +38,8 @@ public final class SourceResources {
    * Creates the shared resources from the settings at the node's start, which no request can
    * change.
    */
-  public SourceResources(World world, NodeSettings node) {
+  public SourceResources(World world, NodeSettings node, Optional<KerberosIdentity> kerberos) {
+    this.kerberos = kerberos;
     this.world = world;
     this.node = node;
     clearedNanos = world.clock().nanoTime();
@@ -45,8 +50,28 @@ public final class SourceResources {
    * source's references to config providers must already be {@link #withSecretsResolved}.
    */
   public SourceConnector open(MirrorSource resolved) {
-    return SourceConnector.of(
-        world, resolved.bootstrapServers(), resolved.settings(), memory.ofSource());
+    SourceSettings settings = new SourceSettings(resolved.settings(), () -> kerberosFor(resolved));
+    return SourceConnector.of(world, resolved.bootstrapServers(), settings, memory.ofSource());
+  }
+
+  /**
+   * Returns the node's Kerberos credentials, if its settings allow them for the source. A request
+   * chooses the source, so it could otherwise read any cluster that the principal may read.
+   */
+  private KerberosIdentity kerberosFor(MirrorSource source) {
+    if (kerberos.isEmpty() || !isListed(source, MirrorSettings.KERBEROS_SOURCES)) {
+      throw new InvalidConfigurationException(
+          ("For Kerberos, node %s needs mirror.kerberos.jaas.config, and each of the source's"
+               + " addresses in %s.")
+              .formatted(node.nodeId(), MirrorSettings.KERBEROS_SOURCES.name()));
+    }
+    return kerberos.get();
+  }
+
+  private boolean isListed(MirrorSource source, Setting<List<String>> addresses) {
+    return Stream.of(source.bootstrapServers().split(",", -1))
+        .map(String::strip)
+        .allMatch(node.get(addresses)::contains);
   }
 
   /**
@@ -121,9 +146,7 @@ public final class SourceResources {
           "%s refers to a provider that is not in %s of node %s."
               .formatted(name, MirrorSettings.PROVIDERS.name(), node.nodeId()));
     }
-    if (!Stream.of(stored.bootstrapServers().split(",", -1))
-        .map(String::strip)
-        .allMatch(node.get(MirrorSettings.SOURCES)::contains)) {
+    if (!isListed(stored, MirrorSettings.SOURCES)) {
       throw new InvalidConfigurationException(
           "%s refers to a provider, so each of the source's addresses must be in %s of node %s."
               .formatted(name, MirrorSettings.SOURCES.name(), node.nodeId()));

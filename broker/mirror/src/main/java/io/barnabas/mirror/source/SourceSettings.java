@@ -1,6 +1,9 @@
 package io.barnabas.mirror.source;
 
 import io.barnabas.net.peers.SaslNetwork;
+import io.barnabas.net.sasl.KerberosIdentity;
+import io.barnabas.net.sasl.SaslIdentity;
+import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.types.Password;
@@ -20,13 +24,14 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
  * A mirror's client settings. They come with a request, so none of them names a file or a class:
- * keys and certificates are PEM text.
+ * keys and certificates are PEM text, and a keytab comes from the node's own settings.
  */
 final class SourceSettings {
   private static final String PROTOCOL = "security.protocol";
   private static final String MECHANISM = "sasl.mechanism";
   static final String USERNAME = "sasl.username";
   private static final String PASSWORD = "sasl.password";
+  private static final String SERVICE_NAME = "sasl.kerberos.service.name";
   private static final String CLIENT_ID = "client.id";
   private static final String TIMEOUT = "request.timeout.ms";
   private static final List<String> NAMES =
@@ -35,6 +40,7 @@ final class SourceSettings {
           MECHANISM,
           USERNAME,
           PASSWORD,
+          SERVICE_NAME,
           CLIENT_ID,
           TIMEOUT,
           SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG,
@@ -44,13 +50,20 @@ final class SourceSettings {
           SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG);
 
   private final Map<String, String> values;
+  private final Supplier<KerberosIdentity> kerberos;
 
-  SourceSettings(Map<String, String> values) {
+  /**
+   * Checks the names of the settings.
+   *
+   * @param kerberos called only if the mechanism is GSSAPI; throws if the node has no credentials
+   */
+  SourceSettings(Map<String, String> values, Supplier<KerberosIdentity> kerberos) {
     if (!NAMES.containsAll(values.keySet())) {
       throw new InvalidConfigurationException(
           "A mirror takes only these client settings: %s.".formatted(String.join(", ", NAMES)));
     }
     this.values = values;
+    this.kerberos = kerberos;
   }
 
   String clientId() {
@@ -73,9 +86,20 @@ final class SourceSettings {
     return protocol.startsWith("SASL") ? new SaslNetwork(world, below, user()) : below;
   }
 
-  private SaslUser user() {
+  private SaslIdentity user() {
+    String mechanism =
+        value(
+            MECHANISM,
+            "",
+            "PLAIN|SCRAM-SHA-(256|512)|GSSAPI",
+            "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or GSSAPI");
+    if (mechanism.equals(SaslServers.GSSAPI)) {
+      return kerberos
+          .get()
+          .forService(value(SERVICE_NAME, "kafka", "[\\w.-]{1,255}", "a name like kafka"));
+    }
     return new SaslUser(
-        value(MECHANISM, "", "PLAIN|SCRAM-SHA-(256|512)", "PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512"),
+        mechanism,
         value(USERNAME, "", "\\P{Cc}+", "set"),
         new Password(value(PASSWORD, "", "(?s).+", "set")));
   }

@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -48,7 +49,8 @@ final class CopyingNode {
 
   private CopyingNode(SimulatedWorld world, DataNode node) throws SettingsException {
     sources =
-        new SourceResources(node.world, SettingCatalog.of(MirrorSettings.ALL).parse(Map.of()));
+        new SourceResources(
+            node.world, SettingCatalog.of(MirrorSettings.ALL).parse(Map.of()), Optional.empty());
     this.world = world;
     this.node = node;
     copiers = new Copiers(node.world, 1, node.replicas, sources);

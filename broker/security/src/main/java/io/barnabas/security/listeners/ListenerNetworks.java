@@ -3,12 +3,14 @@ package io.barnabas.security.listeners;
 import io.barnabas.api.StartupException;
 import io.barnabas.net.peers.SaslNetwork;
 import io.barnabas.net.sasl.SaslIdentity;
+import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.security.controller.ControllerPort;
 import io.barnabas.security.credentials.IssuerKeys;
+import io.barnabas.security.credentials.KerberosLogins;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.security.settings.SecuritySettings.StandaloneControllerListener;
 import io.barnabas.settings.ListenerAddress;
@@ -67,13 +69,14 @@ public final class ListenerNetworks {
   }
 
   /**
-   * Loads the keys and certificates of the listeners with TLS.
+   * Loads the keys and certificates of the listeners with TLS, and checks the keytabs.
    *
    * @param port empty if the node serves no controller listener and connects to none
    * @throws StartupException if they cannot be used
    */
   public static ListenerNetworks of(
       World world, NodeSettings settings, Optional<ControllerPort> port) throws StartupException {
+    KerberosLogins.checkKeytabs(SecuritySettings.of(settings).kerberosAccounts());
     Map<String, Network> byListener = new HashMap<>();
     for (ListenerAddress listener : settings.listeners()) {
       try {
@@ -87,9 +90,11 @@ public final class ListenerNetworks {
     try {
       standalone = SecuritySettings.of(settings).standaloneControllerListener();
       if (standalone.isPresent()) {
+        KerberosLogins.checkKeytabs(
+            standalone.get().sasl().flatMap(SaslSettings::kerberos).stream().toList());
         byListener.put(standalone.get().address().name(), load(world, standalone.get().tls()));
       }
-    } catch (SettingsException | TlsException e) {
+    } catch (SettingsException | StartupException | TlsException e) {
       LOG.warn(
           "The controller listener stays closed, so use --bootstrap-server instead of"
               + " --bootstrap-controller. {}",

@@ -43,8 +43,7 @@ record ListenerSasl(
           .doc(
               HIGH,
               "How clients authenticate at listeners with SASL: PLAIN, SCRAM-SHA-256,"
-                  + " SCRAM-SHA-512, OAUTHBEARER, or several of them. Must be given for such"
-                  + " listeners, as there is no Kerberos (GSSAPI)."
+                  + " SCRAM-SHA-512, OAUTHBEARER, GSSAPI (Kerberos), or several of them."
                   + " listener.name.NAME.sasl.enabled.mechanisms overrides it for one listener.");
   static final Setting<Optional<Password>> JAAS =
       DECLARE
@@ -56,7 +55,8 @@ record ListenerSasl(
                   + " listener.name.NAME.MECHANISM.sasl.jaas.config with both names in lower case."
                   + " For PLAIN, user_alice=\"secret\" in it is a user of clients. For SCRAM the"
                   + " cluster keeps the users. This node authenticates at other nodes with the"
-                  + " options username and password. A file that the Java option"
+                  + " options username and password. For GSSAPI, it has the keytab and the"
+                  + " principal. A file that the Java option"
                   + " java.security.auth.login.config names may say the same under KafkaServer.");
   private static final Setting<Optional<Password>> FIRST_USERS =
       DECLARE
@@ -79,7 +79,7 @@ record ListenerSasl(
           .doc(
               HIGH,
               "How nodes authenticate at the controller listener, if it has SASL: PLAIN,"
-                  + " SCRAM-SHA-256 or SCRAM-SHA-512.");
+                  + " SCRAM-SHA-256, SCRAM-SHA-512 or GSSAPI.");
   static final Setting<Long> MAX_SESSION_MS =
       DECLARE
           .ofLong("connections.max.reauth.ms", 0, atLeast(0))
@@ -120,8 +120,8 @@ record ListenerSasl(
   /**
    * Returns the cluster settings with the inter-broker listener chosen. Without
    * inter.broker.listener.name, Barnabas uses the first listener and Apache Kafka the one named
-   * PLAINTEXT. So PLAINTEXT is chosen if the first listener needs SASL credentials that the
-   * settings lack.
+   * PLAINTEXT. So PLAINTEXT is chosen if the first listener has SASL and the settings have no
+   * password for it.
    */
   private static ClusterSettings chooseInterBrokerListener(
       SettingsReader reader, ListenerSettings listeners) throws SettingsException {
@@ -131,7 +131,7 @@ record ListenerSasl(
         && reader.values().text(ClusterSettings.INTER_BROKER_LISTENER).isEmpty()
         && listeners.hasSasl(first)
         && listeners.listeners().stream().anyMatch(one -> one.name().equals(PLAINTEXT))
-        && !new SaslReader(reader.values(), first).hasNodesUser()) {
+        && !new SaslReader(reader.values(), first).hasNodesPassword()) {
       reader.keep(cluster.withInterBrokerListener(PLAINTEXT));
     }
     return reader.require(ClusterSettings.class);

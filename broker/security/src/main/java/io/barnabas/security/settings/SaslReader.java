@@ -1,5 +1,6 @@
 package io.barnabas.security.settings;
 
+import static io.barnabas.net.sasl.SaslServers.GSSAPI;
 import static io.barnabas.net.sasl.SaslServers.OAUTHBEARER;
 import static io.barnabas.net.sasl.SaslServers.PLAIN;
 import static io.barnabas.net.sasl.SaslServers.SCRAM_SHA_256;
@@ -11,11 +12,13 @@ import static io.barnabas.security.settings.ListenerSasl.MAX_SESSION_MS;
 import static io.barnabas.security.settings.ListenerSasl.MECHANISMS;
 import static io.barnabas.security.settings.ListenerSasl.NODES_MECHANISM;
 
+import io.barnabas.net.sasl.KerberosAccount;
 import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslSettings.Mechanism;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.sasl.TokenSettings;
+import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.settings.Values;
 import java.util.ArrayList;
@@ -39,7 +42,7 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 /** Reads the mechanisms of one listener with SASL, and how this node authenticates there. */
 final class SaslReader {
   private static final List<String> SUPPORTED =
-      List.of(PLAIN, SCRAM_SHA_256, SCRAM_SHA_512, OAUTHBEARER);
+      List.of(PLAIN, SCRAM_SHA_256, SCRAM_SHA_512, OAUTHBEARER, GSSAPI);
 
   /** In the JAAS text, the options with this prefix are the users of PLAIN. */
   private static final String USER = "user_";
@@ -107,9 +110,11 @@ final class SaslReader {
     List<Mechanism> mechanisms = new ArrayList<>();
     for (String name : enabled) {
       boolean hasUsers =
-          name.equals(PLAIN)
-              ? hasPlainUsers()
-              : name.equals(SCRAM_SHA_256) || name.equals(SCRAM_SHA_512);
+          switch (name) {
+            case PLAIN -> hasPlainUsers();
+            case GSSAPI -> !options(GSSAPI).isEmpty();
+            default -> name.equals(SCRAM_SHA_256) || name.equals(SCRAM_SHA_512);
+          };
       if (hasUsers || name.equals(self.mechanism())) {
         mechanisms.add(mechanism(name));
       }
@@ -122,17 +127,17 @@ final class SaslReader {
     String mechanism = nodesMechanism();
     if (mechanism.equals(OAUTHBEARER) || !enabledMechanisms().contains(mechanism)) {
       throw new SettingsException(
-          ("Nodes authenticate at the listener %s: set %s to PLAIN or SCRAM, as one of its %s,"
-                  + " which is not %s.")
+          ("Nodes authenticate at the listener %s: set %s to PLAIN, SCRAM or GSSAPI, as one of its"
+               + " %s, which is not %s.")
               .formatted(listener, NODES_MECHANISM, MECHANISMS, mechanism));
     }
-    return user(mechanism);
+    return mechanism.equals(GSSAPI) ? kerberosForNode(NODES_MECHANISM) : user(mechanism);
   }
 
-  boolean hasNodesUser() {
+  /** Whether the settings have a user and a password for the inter-broker listener. */
+  boolean hasNodesPassword() {
     try {
-      SaslAccount _ = nodesUser();
-      return true;
+      return !nodesUser().mechanism().equals(GSSAPI);
     } catch (SettingsException e) {
       return false;
     }
@@ -143,10 +148,10 @@ final class SaslReader {
     String mechanism = values.get(CONTROLLER_MECHANISM);
     if (mechanism.equals(OAUTHBEARER) || !SUPPORTED.contains(mechanism)) {
       throw new SettingsException(
-          "The listener %s has SASL: set %s to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, not %s."
+          "The listener %s has SASL: set %s to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or GSSAPI, not %s."
               .formatted(listener, CONTROLLER_MECHANISM, mechanism));
     }
-    return user(mechanism);
+    return mechanism.equals(GSSAPI) ? kerberosForNode(CONTROLLER_MECHANISM) : user(mechanism);
   }
 
   /**
@@ -179,7 +184,42 @@ final class SaslReader {
         name,
         name.equals(PLAIN) ? plainUsers() : Map.of(),
         name.equals(OAUTHBEARER) ? Optional.of(tokens(own)) : Optional.empty(),
+        name.equals(GSSAPI) ? Optional.of(kerberosForClients()) : Optional.empty(),
         own.get(MAX_SESSION_MS));
+  }
+
+  private KerberosAccount kerberos() throws SettingsException {
+    return KerberosSettings.read(all.forMechanism(listener, GSSAPI), options(GSSAPI));
+  }
+
+  private KerberosAccount kerberosForClients() throws SettingsException {
+    KerberosAccount account = kerberos();
+    if (!account.usesKeytab() || account.principal().isEmpty()) {
+      throw missingKeytab("The listener %s has Kerberos (GSSAPI)".formatted(listener), MECHANISMS);
+    }
+    return account;
+  }
+
+  private KerberosAccount kerberosForNode(Setting<String> choice) throws SettingsException {
+    KerberosAccount account = kerberos();
+    if (!KerberosSettings.canLogIn(account)) {
+      throw missingKeytab(
+          "Nodes authenticate at the listener %s with Kerberos (GSSAPI)".formatted(listener),
+          choice);
+    }
+    return account;
+  }
+
+  /** GSSAPI is the default mechanism, so the operator may have forgotten to choose another. */
+  private SettingsException missingKeytab(String situation, Setting<?> choice) {
+    return new SettingsException(
+        ("%s, but no keytab and principal. Choose another mechanism in %s, give a JAAS file in the"
+                + " Java option java.security.auth.login.config, or set %s to text like %s")
+            .formatted(
+                situation,
+                choice,
+                JAAS.nameFor(listener, GSSAPI),
+                example(GSSAPI, KerberosSettings.EXAMPLE)));
   }
 
   /**
@@ -279,7 +319,11 @@ final class SaslReader {
       }
       // The library's message may contain a password.
       String form =
-          mechanism.equals(OAUTHBEARER) ? module + " required;" : example(mechanism, OWN_USER);
+          switch (mechanism) {
+            case OAUTHBEARER -> module + " required;";
+            case GSSAPI -> example(mechanism, KerberosSettings.EXAMPLE);
+            default -> example(mechanism, OWN_USER);
+          };
       throw new SettingsException("The setting %s must be text like %s".formatted(setting, form));
     }
     Map<String, Password> options = new TreeMap<>();
@@ -297,6 +341,7 @@ final class SaslReader {
     return switch (mechanism) {
       case PLAIN -> PlainLoginModule.class.getName();
       case OAUTHBEARER -> OAuthBearerLoginModule.class.getName();
+      case GSSAPI -> KerberosAccount.LOGIN_MODULE;
       default -> ScramLoginModule.class.getName();
     };
   }

@@ -2,8 +2,10 @@ package io.barnabas.security.settings;
 
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.net.sasl.KerberosAccount;
 import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.sasl.SaslSettings;
+import io.barnabas.net.sasl.TicketRenewal;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.settings.Declarations;
@@ -11,6 +13,8 @@ import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.ListenerSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +34,7 @@ public final class SecuritySettings {
           ListenerTls.ALL,
           ListenerSasl.ALL,
           OAuthSettings.ALL,
+          KerberosSettings.ALL,
           DelegationTokenSettings.ALL,
           AclSettings.ALL);
 
@@ -72,7 +77,10 @@ public final class SecuritySettings {
 
   /** Whether a password or a token alone authenticates at one of the node's listeners. */
   public boolean acceptsLoginWithoutCertificate(String listener) {
-    return sasl(listener).isPresent() && !clientAuth(listener).equals("required");
+    return sasl(listener).stream()
+            .flatMap(sasl -> sasl.mechanisms().stream())
+            .anyMatch(mechanism -> mechanism.kerberos().isEmpty())
+        && !clientAuth(listener).equals("required");
   }
 
   /**
@@ -105,6 +113,29 @@ public final class SecuritySettings {
   /** The user as which this node authenticates at other nodes; empty if they expect no SASL. */
   public Optional<SaslAccount> nodesUser() {
     return node.part(ListenerSasl.class).nodesUser();
+  }
+
+  /** The account with which mirrors authenticate at sources with Kerberos, if the node has one. */
+  public Optional<KerberosAccount> mirrorKerberosAccount() {
+    return node.part(KerberosSettings.class).mirrors();
+  }
+
+  /** All Kerberos accounts that the node cannot run without. */
+  public List<KerberosAccount> kerberosAccounts() {
+    List<KerberosAccount> accounts = new ArrayList<>();
+    for (SaslSettings each : node.part(ListenerSasl.class).byListener().values()) {
+      each.kerberos().ifPresent(accounts::add);
+    }
+    controller().sasl().flatMap(SaslSettings::kerberos).ifPresent(accounts::add);
+    if (controller().user().orElse(null) instanceof KerberosAccount own) {
+      accounts.add(own);
+    }
+    mirrorKerberosAccount().ifPresent(accounts::add);
+    return accounts;
+  }
+
+  public TicketRenewal ticketRenewal() {
+    return KerberosSettings.renewal(node.values());
   }
 
   /** The passwords of the SCRAM users that a new cluster begins with, by name. */

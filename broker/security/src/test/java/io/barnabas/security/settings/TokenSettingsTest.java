@@ -144,6 +144,6 @@ class TokenSettingsTest {
     given.put("controller.quorum.voters", "1@h:9093");
     given.put("sasl.mechanism.inter.broker.protocol", "OAUTHBEARER");
     assertThatThrownBy(this::read)
-        .hasMessageContaining("set sasl.mechanism.inter.broker.protocol to PLAIN or SCRAM");
+        .hasMessageContaining("set sasl.mechanism.inter.broker.protocol to PLAIN, SCRAM or GSSAPI");
   }
 }

@@ -16,7 +16,7 @@ public interface SaslAccount {
   /**
    * Returns the credentials for this account's connections. Contacts no server.
    *
-   * @param listener names the credentials in reports and metrics
+   * @param purpose names the credentials in reports and metrics, such as by their listener
    */
-  SaslIdentity createIdentity(World world, String listener);
+  SaslIdentity createIdentity(World world, String purpose);
 }

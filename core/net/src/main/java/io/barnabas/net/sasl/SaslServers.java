@@ -35,6 +35,9 @@ public final class SaslServers {
   /** The SASL mechanism in which the client presents an OAuth token that an issuer has signed. */
   public static final String OAUTHBEARER = OAuthBearerLoginModule.OAUTHBEARER_MECHANISM;
 
+  /** The SASL mechanism in which the client presents a Kerberos ticket. */
+  public static final String GSSAPI = "GSSAPI";
+
   private final SaslSettings settings;
   private final ScramCredentials credentials;
   private final Function<TokenSettings.Keys, TokenKeys> keys;
@@ -102,6 +105,9 @@ public final class SaslServers {
   }
 
   private SaslExchange beginExchange(SaslSettings.Mechanism mechanism) {
+    if (mechanism.kerberos().isPresent()) {
+      return KerberosCheck.beginExchange(mechanism.kerberos().get(), mechanism.maxSessionMs());
+    }
     AuthenticationCheck check =
         mechanism
             .tokens()

@@ -29,7 +29,7 @@ public record SaslUser(String mechanism, String name, Password password)
   }
 
   @Override
-  public SaslIdentity createIdentity(World world, String listener) {
+  public SaslIdentity createIdentity(World world, String purpose) {
     return this;
   }
 

@@ -11,6 +11,7 @@ public final class TaskBoard {
   private final LongSupplier nanoTime;
   private final Map<String, TaskStatus> statuses = new ConcurrentHashMap<>();
   private final Map<String, CertificateExpiry> certificates = new ConcurrentHashMap<>();
+  private final Map<String, TicketExpiry> tickets = new ConcurrentHashMap<>();
   private volatile List<BackgroundTask> order = List.of();
 
   public TaskBoard(LongSupplier nanoTime) {
@@ -47,6 +48,16 @@ public final class TaskBoard {
    */
   public void recordCertificateExpiry(CertificateExpiry expiry) {
     certificates.put(expiry.listener(), expiry);
+  }
+
+  /** Records when a new Kerberos ticket expires, replacing the previous one for its purpose. */
+  public void recordTicketExpiry(TicketExpiry expiry) {
+    tickets.put(expiry.purpose(), expiry);
+  }
+
+  /** Returns the node's newest Kerberos tickets, sorted by purpose. */
+  public List<TicketExpiry> tickets() {
+    return tickets.values().stream().sorted(Comparator.comparing(TicketExpiry::purpose)).toList();
   }
 
   /** Returns the earliest certificate expiry of each TLS listener, sorted by listener name. */

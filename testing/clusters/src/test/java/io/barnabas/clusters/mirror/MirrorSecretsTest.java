@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class MirrorSecretsTest {
   private MirrorSource resolved(String servers, String reference) throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     String password = reference.replace("DIR", directory.toString());
-    return new SourceResources(world, NodeCatalog.SETTINGS.parse(node))
+    return new SourceResources(world, NodeCatalog.SETTINGS.parse(node), Optional.empty())
         .withSecretsResolved(new MirrorSource(servers, Map.of("sasl.password", password)));
   }
 
@@ -86,7 +87,8 @@ class MirrorSecretsTest {
   @Test
   void aUserNameIsNoReferenceBecauseBothClustersLogIt() throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    SourceResources sources = new SourceResources(world, NodeCatalog.SETTINGS.parse(node));
+    SourceResources sources =
+        new SourceResources(world, NodeCatalog.SETTINGS.parse(node), Optional.empty());
     String reference = "${file:%s/mirror/secrets:password}".formatted(directory);
 
     assertThatThrownBy(() ->

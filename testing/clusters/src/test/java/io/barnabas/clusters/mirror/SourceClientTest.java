@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,7 +76,7 @@ class SourceClientTest {
 
   private static SourceConnector open(World world, String servers, Map<String, String> settings)
       throws SettingsException {
-    return new SourceResources(world, NodeCatalog.SETTINGS.parse(Map.of()))
+    return new SourceResources(world, NodeCatalog.SETTINGS.parse(Map.of()), Optional.empty())
         .open(new MirrorSource(servers, settings));
   }
 

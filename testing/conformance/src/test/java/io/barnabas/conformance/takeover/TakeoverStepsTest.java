@@ -271,7 +271,7 @@ class TakeoverStepsTest {
       delimiter = '|',
       textBlock =
           """
-          sasl.enabled.mechanisms  | GSSAPI                            | not GSSAPI
+          sasl.enabled.mechanisms  | GSSAPI                            | no keytab
           authorizer.class.name    | org.example.Authorizer            | no other classes
           node.id                  | 2                                 | Set node.id=1
           controller.quorum.voters | 1@127.0.0.1:9093,2@127.0.0.1:9094 | a majority
