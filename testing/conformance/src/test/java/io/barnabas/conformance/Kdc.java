@@ -120,6 +120,16 @@ final class Kdc implements AutoCloseable {
     return succeed(wrapped(command));
   }
 
+  /** Runs kcat with the ticket of a principal, and returns its output. */
+  String kcat(String principal, int port, String arguments)
+      throws IOException, InterruptedException {
+    ForeignClient.KCAT.mustBeInstalled();
+    run("kinit", "-k", "-t", keytab(principal).toString(), principal);
+    String options =
+        "-X security.protocol=sasl_plaintext -X sasl.kerberos.min.time.before.relogin=0";
+    return run("kcat -q -b localhost:%s %s %s".formatted(port, options, arguments).split(" ", -1));
+  }
+
   private List<String> wrapped(String... command) {
     List<String> all = new ArrayList<>(List.of(directory.resolve("run").toString()));
     all.addAll(List.of(command));
@@ -135,7 +145,8 @@ final class Kdc implements AutoCloseable {
 
   /** The JAAS text of a principal. It makes a JVM forget the KDC of an earlier test. */
   String jaas(String principal) {
-    return "%s required useKeyTab=true storeKey=true refreshKrb5Config=true keyTab=\"%s\" principal=\"%s\";"
+    return ("%s required useKeyTab=true storeKey=true refreshKrb5Config=true"
+            + " keyTab=\"%s\" principal=\"%s\";")
         .formatted(Krb5LoginModule.class.getName(), keytab(principal), principal);
   }
 

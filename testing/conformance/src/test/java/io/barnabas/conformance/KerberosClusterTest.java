@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.security.auth.module.Krb5LoginModule;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ChildProcess;
 import io.barnabas.harness.ClassPaths;
@@ -163,7 +164,6 @@ class KerberosClusterTest {
 
   @Test
   void threeNodesReauthenticateThroughTheTicketsExpiryAndAFailover() throws Exception {
-    ForeignClient.KCAT.mustBeInstalled();
     try (ClusterProcess cluster = startCluster(Map.of("connections.max.reauth.ms", "5000"))) {
       ClientAccess access = kdc.client(cluster.bootstrapServers(), ADMIN);
       access.createTopic(new NewTopic(TOPIC, NODES, (short) NODES));
@@ -182,11 +182,8 @@ class KerberosClusterTest {
             .satisfies(each -> assertThat((Double) each.getValue().metricValue()).isGreaterThan(5));
       }
       assertEverythingIsRead(access);
-      kdc.run("kinit", "-k", "-t", kdc.keytab(ADMIN).toString(), ADMIN);
-      String kcat =
-          "kcat -q -C -e -t t -b localhost:%s -X security.protocol=sasl_plaintext -X sasl.kerberos.min.time.before.relogin=0"
-              .formatted(cluster.node(1).address().getPort());
-      assertThat(kdc.run(kcat.split(" ", -1)).lines()).hasSize(NODES * written);
+      assertThat(kdc.kcat(ADMIN, cluster.node(1).address().getPort(), "-C -e -t t").lines())
+          .hasSize(NODES * written);
     }
   }
 
@@ -344,8 +341,8 @@ class KerberosClusterTest {
             directory.resolve("copy"),
             Map.of(
                 "mirror.kerberos.jaas.config",
-                    "com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true ticketCache=\"%s\";"
-                        .formatted(cache),
+                    "%s required useTicketCache=true ticketCache=\"%s\";"
+                        .formatted(Krb5LoginModule.class.getName(), cache),
                 "mirror.kerberos.sources", source.bootstrapServers(),
                 "sasl.kerberos.kinit.cmd", kinit.toString(),
                 "http.listener", "http://127.0.0.1:" + httpPorts.getFirst()))) {

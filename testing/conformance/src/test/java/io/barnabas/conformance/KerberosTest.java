@@ -115,16 +115,12 @@ class KerberosTest {
 
   @Test
   void kcatWritesAndReadsInAGroup() throws Exception {
-    ForeignClient.KCAT.mustBeInstalled();
     Path line = Files.writeString(directory.resolve("line"), "from kcat\n");
-    kdc.run("kinit", "-k", "-t", kdc.keytab(PARTNER).toString(), PARTNER);
-    String kcat =
-        "kcat -q -b %s -X security.protocol=sasl_plaintext -X sasl.kerberos.min.time.before.relogin=0"
-            .formatted(address);
+    int port = node.address().getPort();
 
-    kdc.run((kcat + " -P -t partner -l " + line).split(" ", -1));
+    kdc.kcat(PARTNER, port, "-P -t partner -l " + line);
 
-    assertThat(kdc.run((kcat + " -G partner -o beginning -e partner").split(" ", -1)))
+    assertThat(kdc.kcat(PARTNER, port, "-G partner -o beginning -e partner"))
         .isEqualTo("from kcat\n");
   }
 

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 
 /** The manual's links lead somewhere. */
 class PagesTest {
-  private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
+  /** A link's target. A Kerberos rule, as in RULE:[1:$1](.*), only looks like one. */
+  private static final Pattern LINK =
+      Pattern.compile("(?<!\\$\\d)]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
+
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)");
 
   private final List<Path> pages = new ArrayList<>();

@@ -125,7 +125,7 @@ record KerberosSettings(Optional<KerberosAccount> mirrors) {
             .formatted(MIRROR_JAAS, LOGIN_MODULE, EXAMPLE));
   }
 
-  /** Whether the account's options are enough to get a ticket without asking anybody. */
+  /** Whether the account's options are enough to get a ticket without a password. */
   static boolean canLogIn(KerberosAccount account) {
     return account.usesTicketCache()
         || (account.usesKeytab()

@@ -128,7 +128,7 @@ final class SaslReader {
     if (mechanism.equals(OAUTHBEARER) || !enabledMechanisms().contains(mechanism)) {
       throw new SettingsException(
           ("Nodes authenticate at the listener %s: set %s to PLAIN, SCRAM or GSSAPI, as one of its"
-               + " %s, which is not %s.")
+                  + " %s, which is not %s.")
               .formatted(listener, NODES_MECHANISM, MECHANISMS, mechanism));
     }
     return mechanism.equals(GSSAPI) ? kerberosForNode(NODES_MECHANISM) : user(mechanism);
@@ -148,7 +148,8 @@ final class SaslReader {
     String mechanism = values.get(CONTROLLER_MECHANISM);
     if (mechanism.equals(OAUTHBEARER) || !SUPPORTED.contains(mechanism)) {
       throw new SettingsException(
-          "The listener %s has SASL: set %s to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or GSSAPI, not %s."
+          ("The listener %s has SASL: set %s to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or GSSAPI,"
+                  + " not %s.")
               .formatted(listener, CONTROLLER_MECHANISM, mechanism));
     }
     return mechanism.equals(GSSAPI) ? kerberosForNode(CONTROLLER_MECHANISM) : user(mechanism);

@@ -77,13 +77,13 @@ class KerberosSettingsTest {
       delimiter = '|',
       textBlock =
           """
-          super.users                            | User:log                      | must contain User:log-node
-          sasl.kerberos.service.name             | kafka                         | has serviceName=log
-          sasl.kerberos.principal.to.local.rules | RULE:wrong                    | must have rules like
-          JAAS                                   | useTicketCache=true;          | no keytab and principal
-          JAAS                                   | useKeyTab=true principal="*"; | Nodes authenticate at
-          JAAS                                   | useKeyTab                     | must be text like
-          mirror.kerberos.jaas.config                | useKeyTab=true;               | must be text like
+          super.users | User:log | must contain User:log-node
+          sasl.kerberos.service.name | kafka | has serviceName=log
+          sasl.kerberos.principal.to.local.rules | RULE:wrong | must have rules like
+          JAAS | useTicketCache=true; | no keytab and principal
+          JAAS | useKeyTab=true principal="*"; | Nodes authenticate at
+          JAAS | useKeyTab | must be text like
+          mirror.kerberos.jaas.config | useKeyTab=true; | must be text like
           """)
   void aSettingThatCannotWorkIsExplained(String name, String value, String explanation) {
     String setting = name.replace("JAAS", JAAS);

@@ -81,7 +81,7 @@ public enum KerberosFailure {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
   }
 
-  /** Whether the next attempt may succeed although nobody has corrected anything. */
+  /** Whether the next attempt may succeed without any correction. */
   boolean isTemporary() {
     return this == REPLAY || this == NOT_YET_VALID || this == KDC_UNREACHABLE;
   }
