@@ -3,18 +3,17 @@ package io.barnabas.bench;
 import io.barnabas.bench.cluster.FailoverMeasure;
 import io.barnabas.bench.cluster.GroupsMeasure;
 import io.barnabas.bench.mirror.MirrorMeasure;
-import io.barnabas.bench.node.ConsumeMeasure;
-import io.barnabas.bench.node.LatencyMeasure;
-import io.barnabas.bench.node.LibrdkafkaMeasure;
 import io.barnabas.bench.node.ManyPartitionsMeasure;
-import io.barnabas.bench.node.ProduceMeasure;
 import io.barnabas.bench.node.StartMeasure;
 import io.barnabas.bench.queues.QueueMeasure;
 import io.barnabas.bench.schemas.RegistryMeasure;
 import io.barnabas.bench.schemas.ValidationMeasure;
+import io.barnabas.bench.steady.JavaProducerMeasure;
+import io.barnabas.bench.steady.Load;
+import io.barnabas.bench.steady.LoadsMeasure;
 import io.barnabas.bench.steady.Overload;
 import io.barnabas.bench.steady.OverloadMeasure;
-import io.barnabas.bench.steady.WarmMeasure;
+import io.barnabas.bench.steady.ReplicationMeasure;
 import io.barnabas.bench.tiering.TieringMeasure;
 import io.barnabas.bench.transactions.TransactionMeasure;
 import io.barnabas.bench.trial.Contender;
@@ -56,7 +55,7 @@ public final class Bench implements Runnable {
   @Option(
       names = "--contenders",
       split = ",",
-      defaultValue = "KAFKA,KAFKA_FSYNC,KAFKA_SHORT_SESSION,BARNABAS,BARNABAS_NO_FSYNC",
+      defaultValue = "KAFKA,KAFKA_SHORT_SESSION,KAFKA_TUNED,BARNABAS",
       description = "The contenders, in turn: ${COMPLETION-CANDIDATES}.")
   private List<Contender> contenders = List.of();
 
@@ -81,6 +80,21 @@ public final class Bench implements Runnable {
       defaultValue = "KILL,PAUSE,DISK,NETWORK,STOP,KILL_CONTROLLER,STOP_CONTROLLER",
       description = "What failover does to leaders: ${COMPLETION-CANDIDATES}.")
   private List<Fault> faults = List.of();
+
+  @Option(
+      names = "--loads",
+      split = ",",
+      description = "The loads of loads and java-loads: ${COMPLETION-CANDIDATES}. By default all.")
+  private List<Load> loads = List.of(Load.values());
+
+  @Option(names = "--rate-percent", description = "Their fixed rate, % of the slowest contender's.")
+  private int ratePercent = 50;
+
+  @Option(names = "--load-seconds", description = "Length of each run on warm brokers, seconds.")
+  private int loadSeconds;
+
+  @Option(names = "--warm-up-seconds", description = "Limit of each load's warm-up, seconds.")
+  private int warmUpSeconds;
 
   @Option(names = "--repetitions", description = "Turns of each contender at each measure.")
   private int repetitions;
@@ -117,7 +131,7 @@ public final class Bench implements Runnable {
   static final class MeasureNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return all().stream().map(Measure::name).iterator();
+      return new Bench().all().stream().map(Measure::name).iterator();
     }
   }
 
@@ -174,10 +188,8 @@ public final class Bench implements Runnable {
     return new Sizes(
         rawMiB > 0 ? rawMiB : usual.rawMiB(),
         toolMiB > 0 ? toolMiB : usual.toolMiB(),
-        usual.rawSeconds(),
         usual.fixedRateSeconds(),
         usual.idleSeconds(),
-        usual.partitions(),
         manyPartitions > 0 ? manyPartitions : usual.veryManyPartitions(),
         usual.steadySeconds(),
         usual.faultLimitSeconds(),
@@ -185,7 +197,8 @@ public final class Bench implements Runnable {
         usual.countedWords(),
         queueSeconds > 0 ? queueSeconds : usual.queueSeconds(),
         usual.minuteSeconds(),
-        usual.loadSeconds());
+        warmUpSeconds > 0 ? warmUpSeconds : usual.warmUpSeconds(),
+        loadSeconds > 0 ? loadSeconds : usual.loadSeconds());
   }
 
   private void take(Measure measure, int turns, Results results) throws Exception {
@@ -208,18 +221,16 @@ public final class Bench implements Runnable {
   }
 
   /** All there are, in the order of the table. */
-  static List<Measure> all() {
+  List<Measure> all() {
     return List.of(
-        WarmMeasure.ofNode(),
-        WarmMeasure.ofCluster(),
+        new LoadsMeasure(/* usesJavaClients= */ false, loads, ratePercent),
+        new LoadsMeasure(/* usesJavaClients= */ true, loads, ratePercent),
+        new JavaProducerMeasure(),
+        new ReplicationMeasure(),
         new OverloadMeasure(Overload.LOOPS),
         new OverloadMeasure(Overload.WRITERS),
         new OverloadMeasure(Overload.BOTH),
-        new ProduceMeasure(),
-        new LibrdkafkaMeasure(),
-        new LatencyMeasure(),
         new ManyPartitionsMeasure(),
-        new ConsumeMeasure(),
         new StartMeasure(),
         new FailoverMeasure(),
         new GroupsMeasure(),

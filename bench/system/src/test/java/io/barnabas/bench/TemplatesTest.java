@@ -54,7 +54,7 @@ class TemplatesTest {
             new CommandLine(new Bench())
                 .parseArgs(arguments)
                 .matchedOptionValue("--contenders", List.of());
-        for (Measure measure : Bench.all()) {
+        for (Measure measure : new Bench().all()) {
           if (line.startsWith(measure.name() + " ")) {
             run.put(
                 measure.name(),

@@ -45,7 +45,7 @@ public enum Broker {
       case BARNABAS -> ClusterProcess.barnabas(launcher, directory, size, settings, hosts);
       case KAFKA ->
           ClusterProcess.kafka(
-              ClassPaths.ofBuild(), directory, size, KAFKA_JVM, settings.apply(1), hosts);
+              ClassPaths.ofBuild(), directory, size, KAFKA_JVM, _ -> settings.apply(1), hosts);
     };
   }
 }

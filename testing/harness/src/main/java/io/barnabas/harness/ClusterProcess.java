@@ -178,24 +178,24 @@ public final class ClusterProcess implements Closeable {
       List<String> jvmOptions,
       Map<String, String> settings)
       throws IOException, InterruptedException {
-    return kafka(classPaths, directory, size, jvmOptions, settings, _ -> NodeHost.LOCAL);
+    return kafka(classPaths, directory, size, jvmOptions, _ -> settings, _ -> NodeHost.LOCAL);
   }
 
-  /** The same with a host for each node. */
+  /** The same with settings and a host for each node. */
   public static ClusterProcess kafka(
       ClassPaths classPaths,
       Path directory,
       int size,
       List<String> jvmOptions,
-      Map<String, String> settings,
+      IntFunction<Map<String, String>> settings,
       IntFunction<NodeHost> hosts)
       throws IOException, InterruptedException {
     List<Place> places = places(directory, size, hosts);
-    Map<String, String> all = new TreeMap<>(settings);
-    all.put("process.roles", "broker,controller");
-    all.put("controller.listener.names", "CONTROLLER");
     List<Path> properties = new ArrayList<>();
     for (Place place : places) {
+      Map<String, String> all = new TreeMap<>(settings.apply(place.id()));
+      all.put("process.roles", "broker,controller");
+      all.put("controller.listener.names", "CONTROLLER");
       properties.add(place.write(places, all));
     }
     format(classPaths, properties);

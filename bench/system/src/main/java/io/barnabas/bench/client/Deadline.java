@@ -2,6 +2,7 @@ package io.barnabas.bench.client;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** The end of a wait for something that should take seconds at most. */
 public record Deadline(long nanos) {
@@ -10,6 +11,13 @@ public record Deadline(long nanos) {
 
   public static Deadline fromNow() {
     return new Deadline(System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS));
+  }
+
+  /** Waits for a moment of {@link System#nanoTime()}. */
+  public static void awaitTime(long dueNanos) {
+    while (dueNanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(dueNanos - System.nanoTime());
+    }
   }
 
   /** Fails if the time is over, and names the unmet condition. */

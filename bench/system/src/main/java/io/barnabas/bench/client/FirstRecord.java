@@ -51,21 +51,15 @@ public final class FirstRecord {
   /** Waits until an existing topic's first partitions take a record each. */
   public static void awaitAcknowledged(Endpoint broker, String topic, int partitions)
       throws IOException, InterruptedException {
-    PipelinedProducer.Load load = load(topic, partitions);
     long deadline = deadline();
     while (true) {
       try {
-        PipelinedProducer.run(broker, load, 1, LIMIT_SECONDS);
+        PipelinedProducer.fill(broker, topic, partitions, 100, 1, 1);
         return;
       } catch (PipelinedProducer.RefusedException e) {
         pause(deadline, topic + " takes no records: " + e.getMessage());
       }
     }
-  }
-
-  /** A request with one small record for each of a topic's first partitions. */
-  public static PipelinedProducer.Load load(String topic, int partitions) {
-    return new PipelinedProducer.Load(topic, partitions, 100, 1, (short) -1, 1);
   }
 
   private static boolean created(RawConnection connection, String topic) throws IOException {

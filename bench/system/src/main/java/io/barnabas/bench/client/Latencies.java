@@ -3,7 +3,7 @@ package io.barnabas.bench.client;
 import io.barnabas.bench.meter.Figures;
 import java.util.Arrays;
 
-/** Latencies of a known number of events, written by any one thread. */
+/** Latencies of a known number of events, which several threads may add. */
 public final class Latencies {
   private final long[] nanos;
   private int count;
@@ -13,7 +13,7 @@ public final class Latencies {
   }
 
   /** Notes one; those above the known number are left out. */
-  public void add(long latencyNanos) {
+  public synchronized void add(long latencyNanos) {
     if (count < nanos.length) {
       nanos[count++] = latencyNanos;
     }
@@ -24,8 +24,11 @@ public final class Latencies {
     return Arrays.stream(nanos, warmUp, count).max().orElseThrow();
   }
 
-  /** Notes percentiles in ms, without the first events. */
+  /** Notes percentiles in ms, without the first events, if there are any. */
   public void report(Figures figures, String figure, int warmUp) {
+    if (count == 0) {
+      return;
+    }
     long[] sorted = Arrays.copyOfRange(nanos, warmUp, count);
     Arrays.sort(sorted);
     for (double percentile : new double[] {50, 99, 99.9}) {

@@ -2,12 +2,10 @@ package io.barnabas.bench.client;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Arrays;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -15,129 +13,56 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ResponseHeader;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Sends prepared Produce requests over and over on one connection, several in flight, so that the
- * client costs next to nothing and the broker sets the rate.
- */
+/** Sends one prebuilt Produce request over and over, with {@code acks=all} and no idempotence. */
 public final class PipelinedProducer {
-  public static final short VERSION = 12;
+  /** As the Java producer has. */
+  public static final int MAX_IN_FLIGHT = 5;
+
+  private static final short VERSION = 12;
   private static final int TIMEOUT_MS = 30_000;
 
-  /** What to send. */
-  public record Load(
-      String topic, int partitions, int recordBytes, int batchBytes, short acks, int inFlight) {
-    int recordsPerBatch() {
-      return Math.max(1, batchBytes / (recordBytes + 10));
-    }
-
-    public long recordsPerRequest() {
-      return (long) recordsPerBatch() * partitions;
-    }
-  }
-
-  /** Prepared requests of the same size as a load's, which are sent in turn. */
-  public record Requests(Load load, List<ByteBuffer> frames) {
-    public static Requests of(Load load) {
-      return new Requests(
-          load, List.of(RawConnection.frame(ApiKeys.PRODUCE, VERSION, request(load))));
-    }
-  }
-
-  /** What came of it. */
-  public record Outcome(long records, long valueBytes, double seconds) {
-    public double recordsPerSecond() {
-      return records / seconds;
-    }
-  }
-
   /** The broker responded with an error code. */
-  public static final class RefusedException extends IOException {
+  static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private final Errors error;
-
-    public RefusedException(Errors error) {
+    RefusedException(Errors error) {
       super("the broker refused a request: " + error);
-      this.error = error;
-    }
-
-    public Errors error() {
-      return error;
     }
   }
 
   private PipelinedProducer() {}
 
-  /**
-   * Sends records until there are so many or the time is over, and waits for every response.
-   *
-   * @param limitSeconds when to stop early
-   */
-  public static Outcome run(Endpoint broker, Load load, long records, int limitSeconds)
+  /** Writes at least this many records evenly into the partitions, and returns their number. */
+  public static long fill(
+      Endpoint broker, String topic, int partitions, int recordBytes, int batchBytes, long records)
       throws IOException {
+    byte[] value = new byte[recordBytes];
+    for (int i = 0; i < value.length; i++) {
+      value[i] = (byte) ('A' + i % 26);
+    }
+    SimpleRecord[] batch = new SimpleRecord[Math.max(1, batchBytes / (recordBytes + 10))];
+    Arrays.fill(batch, new SimpleRecord(System.currentTimeMillis(), value));
+    long requests = Math.ceilDiv(records, (long) batch.length * partitions);
     try (RawConnection connection = new RawConnection(broker)) {
-      return run(connection, load, records, limitSeconds);
+      MemoryRecords built = MemoryRecords.withRecords(Compression.NONE, batch);
+      repeat(connection, frame(topic, partitions, built), requests);
     }
+    return requests * batch.length * partitions;
   }
 
-  /** The same on a connection that stays open. */
-  public static Outcome run(RawConnection connection, Load load, long records, int limitSeconds)
+  /** Sends a request this many times, and waits for every response. */
+  public static void repeat(RawConnection connection, ByteBuffer frame, long requests)
       throws IOException {
-    return run(connection, Requests.of(load), records, limitSeconds);
-  }
-
-  /** The same with several requests. */
-  public static Outcome run(
-      RawConnection connection, Requests prepared, long records, int limitSeconds)
-      throws IOException {
-    Load load = prepared.load();
-    long requests =
-        Math.max(1, (records + load.recordsPerRequest() - 1) / load.recordsPerRequest());
-    AtomicLong expected = new AtomicLong(requests);
-    Semaphore inFlight = new Semaphore(load.inFlight());
-    AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    long startNanos = System.nanoTime();
-    Thread reader =
-        Thread.ofPlatform().start(() -> readResponses(connection, expected, inFlight, failure));
-    for (long sent = 0; sent < expected.get() && failure.get() == null; sent++) {
-      inFlight.acquireUninterruptibly();
-      if (System.nanoTime() - startNanos > limitSeconds * 1_000_000_000L) {
-        // Said before the last request goes out, so that the reader cannot wait for one more.
-        expected.set(sent + 1);
+    for (long sent = 0, acknowledged = 0; acknowledged < requests; acknowledged++) {
+      for (; sent < Math.min(requests, acknowledged + MAX_IN_FLIGHT); sent++) {
+        connection.send(frame);
       }
-      connection.send(prepared.frames().get((int) (sent % prepared.frames().size())));
-    }
-    join(reader);
-    Throwable failed = failure.get();
-    if (failed instanceof RefusedException refused) {
-      throw refused;
-    }
-    if (failed != null) {
-      throw new IOException("the connection failed", failed);
-    }
-    double seconds = (System.nanoTime() - startNanos) / 1e9;
-    long sentRecords = expected.get() * load.recordsPerRequest();
-    return new Outcome(sentRecords, sentRecords * load.recordBytes(), seconds);
-  }
-
-  private static void readResponses(
-      RawConnection connection,
-      AtomicLong expected,
-      Semaphore inFlight,
-      AtomicReference<@Nullable Throwable> failure) {
-    try {
-      for (long i = 0; i < expected.get(); i++) {
-        check(connection.receive());
-        inFlight.release();
-      }
-    } catch (IOException | RuntimeException e) {
-      failure.set(e);
-      inFlight.release();
+      check(connection.receive());
     }
   }
 
+  /** Fails unless a response acknowledges all batches. */
   public static void check(ByteBuffer response) throws IOException {
     ResponseHeader.parse(response, ApiKeys.PRODUCE.responseHeaderVersion(VERSION));
     ProduceResponseData data = new ProduceResponseData(new ByteBufferAccessor(response), VERSION);
@@ -151,43 +76,14 @@ public final class PipelinedProducer {
     }
   }
 
-  private static void join(Thread thread) throws IOException {
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      throw new IOException(e);
+  /** A request with the same batch for each of a topic's first partitions. */
+  public static ByteBuffer frame(String topic, int partitions, MemoryRecords batch) {
+    var data = new ProduceRequestData.TopicProduceData().setName(topic);
+    for (int i = 0; i < partitions; i++) {
+      data.partitionData().add(new PartitionProduceData().setIndex(i).setRecords(batch));
     }
-  }
-
-  public static ProduceRequestData request(Load load) {
-    var topics = new ProduceRequestData.TopicProduceDataCollection();
-    topics.add(topicData(load));
-    return new ProduceRequestData()
-        .setAcks(load.acks())
-        .setTimeoutMs(TIMEOUT_MS)
-        .setTopicData(topics);
-  }
-
-  /** A batch for each partition. */
-  public static ProduceRequestData.TopicProduceData topicData(Load load) {
-    byte[] value = new byte[load.recordBytes()];
-    for (int i = 0; i < value.length; i++) {
-      value[i] = (byte) ('A' + i % 26);
-    }
-    SimpleRecord[] records = new SimpleRecord[load.recordsPerBatch()];
-    long nowMs = System.currentTimeMillis();
-    for (int i = 0; i < records.length; i++) {
-      records[i] = new SimpleRecord(nowMs, value);
-    }
-    var topic = new ProduceRequestData.TopicProduceData().setName(load.topic());
-    for (int p = 0; p < load.partitions(); p++) {
-      topic
-          .partitionData()
-          .add(
-              new ProduceRequestData.PartitionProduceData()
-                  .setIndex(p)
-                  .setRecords(MemoryRecords.withRecords(Compression.NONE, records)));
-    }
-    return topic;
+    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+    request.topicData().add(data);
+    return RawConnection.frame(ApiKeys.PRODUCE, VERSION, request);
   }
 }

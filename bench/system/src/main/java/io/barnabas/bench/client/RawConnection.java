@@ -10,7 +10,6 @@ import java.nio.channels.SocketChannel;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
@@ -44,7 +43,7 @@ public final class RawConnection implements Closeable {
   }
 
   /** Fails if a response has a throttle time, because the run would then measure the quota. */
-  static void requireNoPause(int throttleTimeMs) throws IOException {
+  public static void requireNoPause(int throttleTimeMs) throws IOException {
     if (throttleTimeMs > 0) {
       throw new IOException("A quota has paused the client for " + throttleTimeMs + " ms.");
     }
@@ -92,7 +91,7 @@ public final class RawConnection implements Closeable {
       return;
     }
     if (received.capacity() < bytes) {
-      received = ByteBuffer.allocateDirect(bytes).put(received).flip();
+      received = ByteBuffer.allocateDirect(Integer.highestOneBit(bytes) * 2).put(received).flip();
     }
     received.compact();
     while (received.position() < bytes) {
@@ -106,9 +105,5 @@ public final class RawConnection implements Closeable {
   @Override
   public void close() throws IOException {
     channel.close();
-  }
-
-  static ByteBuffer copyOf(ApiMessage message, short version) {
-    return MessageUtil.toByteBufferAccessor(message, version).buffer();
   }
 }

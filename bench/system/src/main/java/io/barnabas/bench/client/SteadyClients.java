@@ -88,7 +88,7 @@ public final class SteadyClients implements Closeable {
     long due = System.nanoTime();
     try {
       while (!stopSending) {
-        PacedProducer.awaitTime(due);
+        Deadline.awaitTime(due);
         due += INTERVAL_NANOS;
         var _ =
             producer.send(

@@ -1,6 +1,6 @@
 /**
  * The clients that drive a measurement: raw ones that are too cheap to be the limit, paced ones,
- * Kafka's own performance tools, and librdkafka.
+ * and Kafka's own performance tool.
  */
 @NullMarked
 package io.barnabas.bench.client;

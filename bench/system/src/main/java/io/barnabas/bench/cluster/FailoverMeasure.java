@@ -25,7 +25,7 @@ public final class FailoverMeasure implements FreshMeasure {
 
   @Override
   public boolean concerns(Contender contender) {
-    return contender.isDefault() || !contender.nodeSettings().isEmpty();
+    return contender.isDefault() || contender == Contender.KAFKA_SHORT_SESSION;
   }
 
   @Override

@@ -68,7 +68,7 @@ public final class GroupsMeasure implements FreshMeasure {
   @Override
   public void take(ContenderTurn turn) throws Exception {
     try (ClusterProcess cluster =
-        turn.startCluster(ClusterTrial.SIZE, SETTINGS, _ -> NodeHost.LOCAL)) {
+        turn.startCluster(ClusterTrial.SIZE, _ -> SETTINGS, _ -> NodeHost.LOCAL)) {
       ClusterTrial trial = new ClusterTrial(cluster, turn);
       trial.createTopic(TOPIC, PARTITIONS);
       commits(trial);

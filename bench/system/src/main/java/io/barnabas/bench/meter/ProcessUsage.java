@@ -17,9 +17,6 @@ public record ProcessUsage(double cpuSeconds, double residentMiB) {
   private static final double TICKS_PER_SECOND = 100;
   private static final int USER_TICKS_AFTER_NAME = 11;
 
-  /** User, nice, system, interrupts and soft interrupts. */
-  private static final List<Integer> BUSY_FIELDS = List.of(1, 2, 3, 6, 7);
-
   private static final int STOLEN_FIELD = 8;
 
   /** User and system time of several processes together, seconds. */
@@ -31,19 +28,10 @@ public record ProcessUsage(double cpuSeconds, double residentMiB) {
     return sum;
   }
 
-  /** The time for which all processors have worked, also for the kernel's own threads, seconds. */
-  public static double machineCpuSeconds() throws IOException {
-    return machineSeconds(BUSY_FIELDS);
-  }
-
   /** The time for which a virtual machine's host has kept processors from working, seconds. */
   public static double stolenSeconds() throws IOException {
-    return machineSeconds(List.of(STOLEN_FIELD));
-  }
-
-  private static double machineSeconds(List<Integer> wanted) throws IOException {
     String[] fields = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
-    return wanted.stream().mapToLong(at -> Long.parseLong(fields[at])).sum() / TICKS_PER_SECOND;
+    return Long.parseLong(fields[STOLEN_FIELD]) / TICKS_PER_SECOND;
   }
 
   /** How many files, sockets and the like a process has open. */
@@ -53,19 +41,23 @@ public record ProcessUsage(double cpuSeconds, double residentMiB) {
     }
   }
 
+  /** The user and system time in the {@code stat} file of a process or thread. */
+  static double cpuSecondsIn(String stat) {
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    return (Long.parseLong(fields[USER_TICKS_AFTER_NAME])
+            + Long.parseLong(fields[USER_TICKS_AFTER_NAME + 1]))
+        / TICKS_PER_SECOND;
+  }
+
   public static ProcessUsage of(long pid) throws IOException {
     Path folder = Path.of("/proc", Long.toString(pid));
-    String stat = Files.readString(folder.resolve("stat"));
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-    long ticks =
-        Long.parseLong(fields[USER_TICKS_AFTER_NAME])
-            + Long.parseLong(fields[USER_TICKS_AFTER_NAME + 1]);
+    double cpuSeconds = cpuSecondsIn(Files.readString(folder.resolve("stat")));
     long residentKiB =
         Files.readAllLines(folder.resolve("status")).stream()
             .filter(line -> line.startsWith("VmRSS:"))
             .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
             .findFirst()
             .orElse(0);
-    return new ProcessUsage(ticks / TICKS_PER_SECOND, residentKiB / 1024.0);
+    return new ProcessUsage(cpuSeconds, residentKiB / 1024.0);
   }
 }

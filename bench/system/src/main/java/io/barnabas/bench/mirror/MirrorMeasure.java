@@ -87,11 +87,8 @@ public final class MirrorMeasure implements FreshMeasure {
 
   private long fill(Trial source) throws Exception {
     source.createTopic(TOPIC, PARTITIONS, Map.of());
-    PipelinedProducer.run(
-        source.client(),
-        new PipelinedProducer.Load(TOPIC, PARTITIONS, RECORD_BYTES, 65_536, (short) -1, 5),
-        source.sizes().rawRecords(RECORD_BYTES),
-        LIMIT_SECONDS);
+    long records = source.sizes().rawRecords(RECORD_BYTES);
+    PipelinedProducer.fill(source.client(), TOPIC, PARTITIONS, RECORD_BYTES, 65_536, records);
     // The writeback of the backlog would take the disk from the copy.
     Commands.run(List.of("sync", "--file-system", source.broker().dataDirectory().toString()));
     try (Admin admin = source.admin()) {

@@ -28,11 +28,6 @@ public final class ManyPartitionsMeasure implements NodeMeasure {
   }
 
   @Override
-  public boolean dependsOnFlushing() {
-    return false;
-  }
-
-  @Override
   public void run(Trial trial) throws Exception {
     int topics = Math.ceilDiv(trial.sizes().veryManyPartitions(), PER_TOPIC);
     String kind = topics * PER_TOPIC + " partitions: ";

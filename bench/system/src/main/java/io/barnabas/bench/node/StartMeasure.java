@@ -13,16 +13,10 @@ import java.util.Map;
  */
 public final class StartMeasure implements NodeMeasure {
   private static final int PARTITIONS = 6;
-  private static final int LOAD_LIMIT_SECONDS = 120;
 
   @Override
   public String name() {
     return "start";
-  }
-
-  @Override
-  public boolean dependsOnFlushing() {
-    return false;
   }
 
   @Override
@@ -31,11 +25,8 @@ public final class StartMeasure implements NodeMeasure {
     trial.add("start in an empty directory to first acknowledged record, s", sinceLaunch(trial));
     idle(trial, "after the start");
     trial.createTopic("load", PARTITIONS, Map.of());
-    PipelinedProducer.run(
-        trial.client(),
-        new PipelinedProducer.Load("load", PARTITIONS, 1_000, 16_384, (short) -1, 5),
-        trial.sizes().rawRecords(1_000),
-        LOAD_LIMIT_SECONDS);
+    long records = trial.sizes().rawRecords(1_000);
+    PipelinedProducer.fill(trial.client(), "load", PARTITIONS, 1_000, 16_384, records);
     idle(trial, "after a load of " + trial.sizes().rawMiB() + " MiB");
     trial.broker().kill();
     trial.broker().restart();

@@ -1,4 +1,4 @@
-/** The measures of a single node: throughput, latency, start, memory, partitions and security. */
+/** The measures of a single node: its start, its memory, and many partitions. */
 @NullMarked
 package io.barnabas.bench.node;
 

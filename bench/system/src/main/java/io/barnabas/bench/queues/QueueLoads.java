@@ -1,7 +1,6 @@
 package io.barnabas.bench.queues;
 
 import io.barnabas.bench.client.Latencies;
-import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.trial.NodesTrial;
 import java.io.IOException;
 import java.util.List;
@@ -9,6 +8,7 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** One share group on one partition drains a backlog, and then follows a steady producer. */
 record QueueLoads(NodesTrial trial, QueueTopic topic, ShareConsumers consumers) {
+  private static final int WARM_UP_PER_SECOND = 5_000;
   private static final List<Integer> GROUP_SIZES = List.of(1, 10, 100);
   private static final int PER_SECOND = 500;
   private static final int LEAST_BACKLOG_RECORDS = 50_000;
@@ -21,7 +21,7 @@ record QueueLoads(NodesTrial trial, QueueTopic topic, ShareConsumers consumers) 
       QueueLoads loads = new QueueLoads(trial, topic, consumers);
       consumers.growTo(1, admin);
       // Many small requests get the code compiled soonest.
-      topic.pace(3 * seconds * PacedProducer.PER_SECOND, PacedProducer.PER_SECOND);
+      topic.pace(3 * seconds * WARM_UP_PER_SECOND, WARM_UP_PER_SECOND);
       var _ = loads.warmUp(seconds);
       for (int size : GROUP_SIZES) {
         consumers.growTo(size, admin);

@@ -1,6 +1,6 @@
 package io.barnabas.bench.queues;
 
-import io.barnabas.bench.client.PacedProducer;
+import io.barnabas.bench.client.Deadline;
 import io.barnabas.bench.trial.NodesTrial;
 import io.barnabas.harness.ClientAccess;
 import java.io.IOException;
@@ -71,7 +71,7 @@ final class QueueTopic implements AutoCloseable {
     long firstNanos = System.nanoTime();
     for (int i = 0; i < records; i++) {
       long dueNanos = firstNanos + TimeUnit.SECONDS.toNanos(i) / perSecond;
-      PacedProducer.awaitTime(dueNanos);
+      Deadline.awaitTime(dueNanos);
       send(immediate, ByteBuffer.allocate(RECORD_BYTES).putLong(dueNanos).array());
     }
     flush(immediate);

@@ -34,8 +34,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
@@ -59,7 +57,6 @@ public final class ValidationMeasure implements FreshMeasure {
   private static final int MIN_ROUNDS = 10;
   private static final int BATCH_BYTES = 16_384;
   private static final int PARTITIONS = 6;
-  private static final int LIMIT_SECONDS = 20;
 
   private record Turn(double recordsPerSecond, double cpuNanosPerRecord) {}
 
@@ -150,13 +147,14 @@ public final class ValidationMeasure implements FreshMeasure {
 
   private static void compareRaw(Trial trial, int recordBytes, Compression codec, Naming naming)
       throws Exception {
-    Map<String, PipelinedProducer.Requests> requests = new HashMap<>();
-    TOPICS.forEach(topic -> requests.put(topic, requests(topic, recordBytes, codec, naming)));
+    Map<String, ByteBuffer> requests = new HashMap<>();
+    TOPICS.forEach(topic -> requests.put(topic, request(topic, recordBytes, codec, naming)));
     try (RawConnection connection = new RawConnection(trial.client())) {
       compare(
           trial,
           "%s-byte records, %s, compression %s".formatted(recordBytes, naming.name(), codec.type()),
-          topic -> turn(trial, connection, Objects.requireNonNull(requests.get(topic))));
+          topic ->
+              turn(trial, connection, Objects.requireNonNull(requests.get(topic)), recordBytes));
     }
   }
 
@@ -233,14 +231,22 @@ public final class ValidationMeasure implements FreshMeasure {
   }
 
   private static Turn turn(
-      Trial trial, RawConnection connection, PipelinedProducer.Requests requests)
+      Trial trial, RawConnection connection, ByteBuffer request, int recordBytes)
       throws IOException {
-    long records = trial.sizes().rawRecords(requests.load().recordBytes()) / TURNS_PER_LOAD;
+    long perRequest = (long) recordsPerBatch(recordBytes) * PARTITIONS;
+    long requests =
+        Math.ceilDiv(trial.sizes().rawRecords(recordBytes) / TURNS_PER_LOAD, perRequest);
     long cpuNanos = ProcessClock.cpuNanos(trial.broker().pid());
-    PipelinedProducer.Outcome outcome =
-        PipelinedProducer.run(connection, requests, records, LIMIT_SECONDS);
+    long beganNanos = System.nanoTime();
+    PipelinedProducer.repeat(connection, request, requests);
+    double seconds = (System.nanoTime() - beganNanos) / 1e9;
     double usedNanos = (double) (ProcessClock.cpuNanos(trial.broker().pid()) - cpuNanos);
-    return new Turn(outcome.recordsPerSecond(), usedNanos / (double) outcome.records());
+    double records = (double) (requests * perRequest);
+    return new Turn(records / seconds, usedNanos / records);
+  }
+
+  private static int recordsPerBatch(int recordBytes) {
+    return BATCH_BYTES / (recordBytes + 10);
   }
 
   /** Each has a schema ID, and then random letters. */
@@ -256,22 +262,12 @@ public final class ValidationMeasure implements FreshMeasure {
     return values;
   }
 
-  private static PipelinedProducer.Requests requests(
+  private static ByteBuffer request(
       String topic, int recordBytes, Compression codec, Naming naming) {
-    var load =
-        new PipelinedProducer.Load(topic, PARTITIONS, recordBytes, BATCH_BYTES, (short) -1, 5);
     SimpleRecord[] records =
-        values(recordBytes, (int) load.recordsPerRequest() / PARTITIONS, naming).stream()
+        values(recordBytes, recordsPerBatch(recordBytes), naming).stream()
             .map(it -> new SimpleRecord(System.currentTimeMillis(), null, it, naming.headers()))
             .toArray(SimpleRecord[]::new);
-    ProduceRequestData request = PipelinedProducer.request(load);
-    request
-        .topicData()
-        .forEach(each ->
-            each.partitionData()
-                .forEach(
-                    partition -> partition.setRecords(MemoryRecords.withRecords(codec, records))));
-    return new PipelinedProducer.Requests(
-        load, List.of(RawConnection.frame(ApiKeys.PRODUCE, PipelinedProducer.VERSION, request)));
+    return PipelinedProducer.frame(topic, PARTITIONS, MemoryRecords.withRecords(codec, records));
   }
 }

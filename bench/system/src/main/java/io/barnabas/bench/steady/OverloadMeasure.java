@@ -3,12 +3,10 @@ package io.barnabas.bench.steady;
 import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.ContenderTurn;
-import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.NodesTrial;
 import io.barnabas.harness.faults.Neighbours;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -19,8 +17,15 @@ import java.util.Map;
  * Whether three nodes stay calm on an overloaded machine. Such a load differs from one minute to
  * the next, so the contenders' clusters run at the same time.
  */
-public record OverloadMeasure(Overload overload) implements Measure {
+public final class OverloadMeasure extends WarmMeasure<WatchedCluster> {
   private static final int WRITER_MIB = 1_500;
+  private static final int FSYNCS_PER_SECOND = 50;
+
+  private final Overload overload;
+
+  public OverloadMeasure(Overload overload) {
+    this.overload = overload;
+  }
 
   @Override
   public String name() {
@@ -33,24 +38,12 @@ public record OverloadMeasure(Overload overload) implements Measure {
   }
 
   @Override
-  public void takeAll(List<ContenderTurn> turns, int repetitions) throws Exception {
-    Deque<AutoCloseable> started = new ArrayDeque<>();
-    try {
-      List<WatchedCluster> clusters = new ArrayList<>();
-      for (ContenderTurn turn : turns) {
-        NodesTrial trial = NodesTrial.start(turn, /* isCluster= */ true, Map.of());
-        started.push(trial);
-        clusters.add(new WatchedCluster(trial));
-        started.push(clusters.getLast());
-      }
-      for (int i = 0; i < repetitions && !turns.isEmpty(); i++) {
-        run(turns, clusters);
-      }
-    } finally {
-      for (AutoCloseable each : started) {
-        each.close();
-      }
-    }
+  WatchedCluster start(ContenderTurn turn, Deque<AutoCloseable> started) throws Exception {
+    NodesTrial trial = NodesTrial.start(turn, /* isCluster= */ true, Map.of());
+    started.push(trial);
+    WatchedCluster cluster = new WatchedCluster(trial);
+    started.push(cluster);
+    return cluster;
   }
 
   /** Ends in time, also if a cluster takes no change for as long as the overload lasts. */
@@ -60,16 +53,17 @@ public record OverloadMeasure(Overload overload) implements Measure {
     try (Neighbours neighbours = new Neighbours()) {
       neighbours.startLoops(overload.loops(), List.of());
       neighbours.startWriters(overload.writers(), WRITER_MIB, folder);
-      double slowestMs = PlainWriter.run(folder, seconds).longestNanos(0) / 1e6;
+      double slowestMs = PlainWriter.run(folder, seconds, FSYNCS_PER_SECOND).longestNanos(0) / 1e6;
       for (ContenderTurn turn : turns) {
         turn.add(overload.title() + ": a plain program's slowest fsync, ms", slowestMs);
       }
     }
   }
 
-  private void run(List<ContenderTurn> turns, List<WatchedCluster> clusters) throws Exception {
-    ContenderTurn first = turns.getFirst();
-    int seconds = first.sizes().minuteSeconds();
+  @Override
+  void run(List<WatchedCluster> clusters) throws Exception {
+    List<ContenderTurn> turns = clusters.stream().map(WatchedCluster::turn).toList();
+    int seconds = turns.getFirst().sizes().minuteSeconds();
     List<Workers.Job> jobs = new ArrayList<>();
     for (WatchedCluster cluster : clusters) {
       cluster.remember();
@@ -81,6 +75,5 @@ public record OverloadMeasure(Overload overload) implements Measure {
     for (WatchedCluster cluster : clusters) {
       cluster.reportChanges(overload.title());
     }
-    first.saveResults();
   }
 }

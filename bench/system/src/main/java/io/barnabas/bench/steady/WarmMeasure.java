@@ -1,69 +1,41 @@
 package io.barnabas.bench.steady;
 
-import io.barnabas.bench.meter.Figures;
-import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.Measure;
-import io.barnabas.bench.trial.NodesTrial;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Rates, latencies and CPU with Kafka's producer, once the JVMs have compiled their code. Each
- * contender is started and warmed by itself, and its first minute is reported separately. Then all
- * stay up and take their turns, so that a slower hour of the machine affects them alike.
+ * A measure whose contenders all stay up. They take each load in turn, so that a slower minute of
+ * the machine affects them alike, and their JVMs compile their code only once.
  *
- * @param warmUpMinutes three JVMs on one machine need longer than one
+ * @param <T> one contender's nodes, with what the measure keeps beside them
  */
-public record WarmMeasure(String name, boolean isCluster, int warmUpMinutes) implements Measure {
-  /** So that the files of deleted topics are gone before the next contender's turn. */
-  private static final Map<String, String> SETTINGS = Map.of("log.segment.delete.delay.ms", "500");
+abstract class WarmMeasure<T> implements Measure {
+  /** Starts a contender, and pushes all that must be closed in the end. */
+  abstract T start(ContenderTurn turn, Deque<AutoCloseable> started) throws Exception;
 
-  public static WarmMeasure ofNode() {
-    return new WarmMeasure("warm", false, 1);
-  }
-
-  public static WarmMeasure ofCluster() {
-    return new WarmMeasure("cluster-warm", true, 2);
-  }
-
-  @Override
-  public boolean concerns(Contender contender) {
-    return contender.isDefault() || contender == Contender.BARNABAS_NO_FSYNC;
-  }
+  /** Takes one repetition. */
+  abstract void run(List<T> contenders) throws Exception;
 
   @Override
   public void takeAll(List<ContenderTurn> turns, int repetitions) throws Exception {
-    List<NodesTrial> trials = new ArrayList<>();
-    List<ProduceLoads> loads = new ArrayList<>();
+    Deque<AutoCloseable> started = new ArrayDeque<>();
     try {
+      List<T> contenders = new ArrayList<>();
       for (ContenderTurn turn : turns) {
-        trials.add(NodesTrial.start(turn, isCluster, SETTINGS));
-        loads.add(warm(trials.getLast()));
+        contenders.add(start(turn, started));
       }
-      for (int i = 0; i < repetitions; i++) {
-        for (ProduceLoads each : loads) {
-          each.run(each.trial());
-          each.trial().turn().saveResults();
-        }
+      for (int i = 0; i < repetitions && !turns.isEmpty(); i++) {
+        run(contenders);
+        turns.getFirst().saveResults();
       }
     } finally {
-      trials.forEach(NodesTrial::close);
+      for (AutoCloseable each : started) {
+        each.close();
+      }
     }
-  }
-
-  private ProduceLoads warm(NodesTrial trial) throws Exception {
-    ProduceLoads loads = ProduceLoads.prepare(trial);
-    long minuteNanos = TimeUnit.SECONDS.toNanos(trial.sizes().minuteSeconds());
-    Figures firstMinute = (figure, value) -> trial.add("first minute, " + figure, value);
-    long beganNanos = System.nanoTime();
-    for (long nanos = 0;
-        nanos < warmUpMinutes * minuteNanos;
-        nanos = System.nanoTime() - beganNanos) {
-      loads.run(nanos < minuteNanos ? firstMinute : (_, _) -> {});
-    }
-    return loads;
   }
 }

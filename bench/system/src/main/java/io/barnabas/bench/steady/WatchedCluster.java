@@ -1,7 +1,9 @@
 package io.barnabas.bench.steady;
 
+import io.barnabas.bench.client.Deadline;
 import io.barnabas.bench.client.Latencies;
-import io.barnabas.bench.client.PacedProducer;
+import io.barnabas.bench.traffic.Shape;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.NodesTrial;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.Configs;
@@ -51,6 +53,10 @@ final class WatchedCluster implements AutoCloseable {
     var _ = longestChangeNanos(1);
   }
 
+  ContenderTurn turn() {
+    return trial.turn();
+  }
+
   void remember() throws Exception {
     before = counts();
   }
@@ -94,10 +100,10 @@ final class WatchedCluster implements AutoCloseable {
     int records = seconds * RECORDS_PER_SECOND;
     Latencies latencies = new Latencies(records);
     List<Future<?>> sent = new ArrayList<>();
-    byte[] value = new byte[PacedProducer.RECORD_BYTES];
+    byte[] value = new byte[Shape.RECORD_BYTES];
     long firstNanos = System.nanoTime();
     for (int i = 0; i < records; i++) {
-      PacedProducer.awaitTime(firstNanos + TimeUnit.SECONDS.toNanos(i) / RECORDS_PER_SECOND);
+      Deadline.awaitTime(firstNanos + TimeUnit.SECONDS.toNanos(i) / RECORDS_PER_SECOND);
       long sentNanos = System.nanoTime();
       sent.add(
           producer.send(

@@ -1,6 +1,6 @@
 /**
  * Measures of brokers that have run for a while, alone and beside other processes. Start with
- * {@link io.barnabas.bench.steady.WarmMeasure} and {@link
+ * {@link io.barnabas.bench.steady.LoadsMeasure} and {@link
  * io.barnabas.bench.steady.OverloadMeasure}.
  */
 @NullMarked

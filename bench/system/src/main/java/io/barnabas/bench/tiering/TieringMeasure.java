@@ -2,11 +2,13 @@ package io.barnabas.bench.tiering;
 
 import io.barnabas.bench.client.Endpoint;
 import io.barnabas.bench.client.FirstRecord;
-import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.client.PipelinedProducer;
-import io.barnabas.bench.client.RawReader;
 import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.meter.Figures;
+import io.barnabas.bench.traffic.JavaClients;
+import io.barnabas.bench.traffic.RawReader;
+import io.barnabas.bench.traffic.Shape;
+import io.barnabas.bench.traffic.Traffic;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.FreshMeasure;
@@ -40,7 +42,8 @@ public final class TieringMeasure implements FreshMeasure {
   private static final String OLD = "old";
   private static final String NEW = "new";
   private static final int PARTITIONS = 4;
-  private static final int RECORD_BYTES = PacedProducer.RECORD_BYTES;
+  private static final int RECORD_BYTES = Shape.RECORD_BYTES;
+  private static final int RECORDS_PER_SECOND = 5_000;
   private static final int UPLOAD_BYTES_PER_SECOND = 50_000_000;
   private static final int SEGMENT_BYTES = 16 << 20;
 
@@ -140,12 +143,7 @@ public final class TieringMeasure implements FreshMeasure {
     Endpoint client = Endpoint.plain(node.address());
     FirstRecord.await(client, OLD, PARTITIONS);
     long records = backlogBytes(turn) / RECORD_BYTES;
-    return PipelinedProducer.run(
-            client,
-            new PipelinedProducer.Load(OLD, PARTITIONS, RECORD_BYTES, 131_072, (short) -1, 5),
-            records,
-            600)
-        .records();
+    return PipelinedProducer.fill(client, OLD, PARTITIONS, RECORD_BYTES, 131_072, records);
   }
 
   private static void produceBesideReaders(ContenderTurn turn, Endpoint client) throws Exception {
@@ -172,11 +170,18 @@ public final class TieringMeasure implements FreshMeasure {
   /** Returns how many seconds it took. */
   private static double produce(ContenderTurn turn, Endpoint client, Figures figures, String beside)
       throws Exception {
-    int records = turn.sizes().fixedRateSeconds() * PacedProducer.PER_SECOND;
-    int warmUp = records / 3;
+    int seconds = turn.sizes().fixedRateSeconds();
+    Shape shape = Shape.ofSingleRecords(1, PARTITIONS, 0);
     long beganNanos = System.nanoTime();
-    PacedProducer.run(client.settings(), NEW, PARTITIONS, warmUp + records)
-        .report(figures, "tiering, 5000/s of 1000 B, acks=all, " + beside, warmUp);
+    try (Traffic traffic = new Traffic(new JavaClients(client, NEW, shape), shape)) {
+      traffic
+          .atRate(RECORDS_PER_SECOND, seconds * 4 / 3.0)
+          .acknowledged()
+          .report(
+              figures,
+              "tiering, 5000/s of 1000 B, acks=all, " + beside,
+              seconds * RECORDS_PER_SECOND / 3);
+    }
     return Until.millisSince(beganNanos) / 1e3;
   }
 }

@@ -2,7 +2,6 @@ package io.barnabas.bench.transactions;
 
 import io.barnabas.bench.client.Deadline;
 import io.barnabas.bench.client.Latencies;
-import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.trial.NodesTrial;
 import java.io.IOException;
@@ -73,7 +72,7 @@ final class TransformLoop {
   private static void write(
       Producer<byte[], byte[]> source, int records, IntToLongFunction dueNanos) {
     for (int number = 0; number < records; number++) {
-      PacedProducer.awaitTime(dueNanos.applyAsLong(number));
+      Deadline.awaitTime(dueNanos.applyAsLong(number));
       var _ = source.send(NumberedRecords.to(INPUT, number));
     }
   }

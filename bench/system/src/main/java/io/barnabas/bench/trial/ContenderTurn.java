@@ -33,6 +33,17 @@ public record ContenderTurn(
     Path launcher,
     Path scratch)
     implements Figures {
+  /** The options of Kafka's own start script. */
+  private static final List<String> KAFKA_JVM =
+      List.of(
+          "-Xms1g",
+          "-Xmx1g",
+          "-XX:+UseG1GC",
+          "-XX:MaxGCPauseMillis=20",
+          "-XX:InitiatingHeapOccupancyPercent=35",
+          "-XX:+ExplicitGCInvokesConcurrent",
+          "-XX:MaxInlineLevel=15");
+
   public ContenderTurn {
     faults = List.copyOf(faults);
   }
@@ -62,7 +73,7 @@ public record ContenderTurn(
   BrokerProcess startNode(Path folder, Map<String, String> settings)
       throws IOException, InterruptedException {
     if (contender.isKafka()) {
-      return BrokerProcess.kafka(classPaths, folder, settings);
+      return BrokerProcess.kafka(classPaths, folder, KAFKA_JVM, settings);
     }
     return BrokerProcess.barnabas(List.of(launcher.toString()), folder, settings);
   }
@@ -70,20 +81,23 @@ public record ContenderTurn(
   /** Starts the contender on several nodes in the empty directory, with its settings. */
   public ClusterProcess startCluster(int size, IntFunction<NodeHost> hosts)
       throws IOException, InterruptedException {
-    return startCluster(size, Map.of(), hosts);
+    return startCluster(size, _ -> Map.of(), hosts);
   }
 
-  /** The same, with settings that all contenders get. */
+  /** The same, with settings for each node that all contenders get. */
   public ClusterProcess startCluster(
-      int size, Map<String, String> common, IntFunction<NodeHost> hosts)
+      int size, IntFunction<Map<String, String>> common, IntFunction<NodeHost> hosts)
       throws IOException, InterruptedException {
-    Map<String, String> settings = new HashMap<>(contender.nodeSettings());
-    settings.putAll(common);
+    IntFunction<Map<String, String>> settings =
+        id -> {
+          Map<String, String> all = new HashMap<>(contender.nodeSettings());
+          all.putAll(common.apply(id));
+          return all;
+        };
     if (contender.isKafka()) {
-      return ClusterProcess.kafka(
-          classPaths, directory(), size, BrokerProcess.KAFKA_JVM, settings, hosts);
+      return ClusterProcess.kafka(classPaths, directory(), size, KAFKA_JVM, settings, hosts);
     }
     return ClusterProcess.barnabas(
-        List.of(launcher.toString()), directory(), size, _ -> settings, hosts);
+        List.of(launcher.toString()), directory(), size, settings, hosts);
   }
 }

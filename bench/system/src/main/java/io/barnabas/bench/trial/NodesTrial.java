@@ -50,7 +50,8 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, ContenderTurn
       Trial trial = Trial.start(turn, "node", settings);
       return new NodesTrial(List.of(trial.broker()), trial::createEmptyTopic, turn);
     }
-    ClusterProcess cluster = turn.startCluster(ClusterTrial.SIZE, settings, _ -> NodeHost.LOCAL);
+    ClusterProcess cluster =
+        turn.startCluster(ClusterTrial.SIZE, _ -> settings, _ -> NodeHost.LOCAL);
     try {
       ClusterTrial trial = new ClusterTrial(cluster, turn);
       trial.awaitAllNodes();
@@ -104,13 +105,6 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, ContenderTurn
         IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(name, i)).toList();
     try (Admin admin = admin()) {
       var _ = Offsets.of(admin, all, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
-    }
-  }
-
-  /** Deletes topics, so that their data does not pile up. */
-  public void deleteTopics(List<String> names) throws InterruptedException, ExecutionException {
-    try (Admin admin = admin()) {
-      admin.deleteTopics(names).all().get();
     }
   }
 

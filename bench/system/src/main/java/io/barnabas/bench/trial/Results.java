@@ -28,9 +28,7 @@ public final class Results {
           new Ratio(Contender.BARNABAS_NO_FSYNC, Contender.KAFKA),
           new Ratio(Contender.BARNABAS, Contender.KAFKA_FSYNC),
           new Ratio(Contender.BARNABAS, Contender.BARNABAS_NO_FSYNC),
-          new Ratio(Contender.BARNABAS_TLS, Contender.BARNABAS),
-          new Ratio(Contender.KAFKA_TLS, Contender.KAFKA),
-          new Ratio(Contender.BARNABAS_TLS, Contender.KAFKA_TLS),
+          new Ratio(Contender.BARNABAS, Contender.KAFKA_TUNED),
           new Ratio(Contender.BARNABAS, Contender.BASELINE));
 
   private final List<Contender> all;

@@ -2,13 +2,11 @@ package io.barnabas.bench.trial;
 
 import io.barnabas.bench.client.Endpoint;
 import io.barnabas.bench.client.FirstRecord;
-import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.Operator;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,36 +19,23 @@ import org.apache.kafka.clients.admin.NewTopic;
  *
  * @param broker the running broker
  * @param turn whose turn it is, and where values go
- * @param protection what the broker demands of its clients
  */
-public record Trial(BrokerProcess broker, ContenderTurn turn, Protection protection)
-    implements Figures, AutoCloseable {
+public record Trial(BrokerProcess broker, ContenderTurn turn) implements Figures, AutoCloseable {
 
   /**
-   * Starts a node, which must show that its protection is on.
+   * Starts a node.
    *
    * @param name of the node's folder in the turn's directory
    * @param settings on top of the contender's
    */
   public static Trial start(ContenderTurn turn, String name, Map<String, String> settings)
       throws Exception {
-    Path folder = turn.directory().resolve(name);
-    Protection protection = turn.contender().protection(folder);
-    Map<String, String> all = new HashMap<>(protection.nodeSettings());
-    all.putAll(settings);
-    Trial trial = new Trial(turn.startNode(folder, all), turn, protection);
-    try {
-      protection.establish(trial);
-      return trial;
-    } catch (Exception e) {
-      trial.close();
-      throw e;
-    }
+    return new Trial(turn.startNode(turn.directory().resolve(name), settings), turn);
   }
 
   /** How the measured clients connect. */
   public Endpoint client() {
-    return protection.client(broker.address());
+    return Endpoint.plain(broker.address());
   }
 
   public Contender contender() {
@@ -66,20 +51,10 @@ public record Trial(BrokerProcess broker, ContenderTurn turn, Protection protect
     turn.add(figure, value);
   }
 
-  /** Carries out a load and notes what it cost the broker. */
-  public void metered(String figure, Load load) throws Exception {
-    metered(List.of(broker.pid()), figure, load);
-  }
-
   /** The command line of Barnabas, pointed at the broker. */
   public Operator operator() {
     return new Operator(
         List.of(turn.launcher().toString()), broker.bootstrapServers(), turn.scratch());
-  }
-
-  /** Kafka's own programs, pointed at the broker. */
-  public KafkaTools tools() {
-    return new KafkaTools(client().settings(), turn.classPaths(), turn.scratch());
   }
 
   /** Creates a topic with the contender's settings and more, and waits until it takes records. */
@@ -105,15 +80,6 @@ public record Trial(BrokerProcess broker, ContenderTurn turn, Protection protect
       admin.createTopics(List.of(topic)).all().get();
     } catch (ExecutionException e) {
       throw new IOException("no topic " + name, e);
-    }
-  }
-
-  /** Deletes a topic, so that its data does not pile up. */
-  public void deleteTopic(String name) throws IOException, InterruptedException {
-    try (Admin admin = admin()) {
-      admin.deleteTopics(List.of(name)).all().get();
-    } catch (ExecutionException e) {
-      throw new IOException("topic " + name + " stays", e);
     }
   }
 

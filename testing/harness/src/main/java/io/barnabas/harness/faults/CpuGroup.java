@@ -52,6 +52,10 @@ public final class CpuGroup implements Closeable {
 
   /** A command that enters this group, and then becomes the program that follows it. */
   public List<String> runner() {
+    return runnerIn(folder);
+  }
+
+  static List<String> runnerIn(Path folder) {
     return List.of(
         "sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", folder.resolve("cgroup.procs").toString());
   }
