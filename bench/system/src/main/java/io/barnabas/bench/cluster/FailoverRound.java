@@ -18,6 +18,7 @@ final class FailoverRound {
   private static final int REQUEST_TIMEOUT_MS = 1_000;
 
   private static final int START_LIMIT_SECONDS = 60;
+  private static final int MAX_ATTEMPTS = 3;
 
   private final ClusterTrial trial;
   private final Site site;
@@ -29,14 +30,26 @@ final class FailoverRound {
     this.fault = fault;
   }
 
+  /** The node of the last fault may still cause an election, and then the victim is another one. */
   void run() throws IOException, InterruptedException {
+    for (int attempt = 1; !isMeasured(attempt); attempt++) {
+      if (attempt == MAX_ATTEMPTS) {
+        throw new IOException("the active controller keeps changing without a fault");
+      }
+    }
+  }
+
+  private boolean isMeasured(int attempt) throws IOException, InterruptedException {
     trial.awaitAllNodes();
     int victim = victim(trial.activeController());
-    String topic = "failover-" + fault.name().toLowerCase(Locale.ROOT);
+    String topic = "failover-" + fault.name().toLowerCase(Locale.ROOT) + "-" + attempt;
     trial.createTopicLedBy(victim, topic);
     try (SteadyClients clients =
         new SteadyClients(trial.cluster().bootstrapServers(), topic, REQUEST_TIMEOUT_MS)) {
       awaitFlow(clients);
+      if ((trial.activeController() == victim) != fault.hitsController()) {
+        return false;
+      }
       long steadyNanos = System.nanoTime();
       Thread.sleep(trial.turn().sizes().steadySeconds() * 1_000L);
       trial.add(
@@ -44,6 +57,7 @@ final class FailoverRound {
           clients.acknowledged().longestGapMs(steadyNanos, System.nanoTime()));
       measure(clients, victim);
       clients.finish();
+      return true;
     }
   }
 

@@ -2,16 +2,21 @@ package io.barnabas.bench.trial;
 
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * One contender's turn on three nodes. Topics have three replicas, of which two must be in sync.
@@ -50,25 +55,33 @@ public record ClusterTrial(ClusterProcess cluster, ContenderTurn turn) implement
     Map<String, String> settings = new HashMap<>(turn.contender().topicSettings());
     settings.put("min.insync.replicas", MIN_IN_SYNC);
     cluster.clients().createTopic(topic.configs(settings));
-    await("all replicas of " + topic.name(), admin -> allInSync(admin, topic));
+    await("all replicas of " + topic.name(), admin -> isServedAsAssigned(admin, topic.name()));
   }
 
-  private static boolean allInSync(Admin admin, NewTopic topic)
+  /**
+   * A node that was still fenced when the topic was created does not lead by itself, so this elects
+   * it. A leader must also serve: Kafka never takes a producer's first batch after its second.
+   */
+  private static boolean isServedAsAssigned(Admin admin, String topic)
       throws ExecutionException, InterruptedException {
-    TopicDescription now =
-        admin
-            .describeTopics(List.of(topic.name()))
-            .allTopicNames()
-            .get()
-            .values()
-            .iterator()
-            .next();
-    return !now.partitions().isEmpty()
-        && now.partitions().stream()
-            .allMatch(partition ->
-                partition.leader() != null
-                    && partition.leader().id() == partition.replicas().getFirst().id()
-                    && partition.isr().size() == SIZE);
+    var partitions =
+        admin.describeTopics(List.of(topic)).allTopicNames().get().values().stream()
+            .flatMap(description -> description.partitions().stream())
+            .toList();
+    if (partitions.isEmpty() || partitions.stream().anyMatch(each -> each.isr().size() < SIZE)) {
+      return false;
+    }
+    Set<TopicPartition> misplaced =
+        partitions.stream()
+            .filter(each ->
+                each.leader() == null || each.leader().id() != each.replicas().getFirst().id())
+            .map(each -> new TopicPartition(topic, each.partition()))
+            .collect(Collectors.toSet());
+    if (!misplaced.isEmpty()) {
+      admin.electLeaders(ElectionType.PREFERRED, misplaced).partitions().get();
+      return false;
+    }
+    return Offsets.sum(admin, topic, OffsetSpec.latest()) == 0;
   }
 
   /** Waits until all nodes are there. */
