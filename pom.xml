@@ -66,6 +66,7 @@
     <wire.version>7.2.2</wire.version>
     <!-- Its version 3 needs Jackson 3, and Avro needs Jackson 2. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- The console's files name these two versions, too. -->
     <htm.version>3.1.1</htm.version>
@@ -363,6 +364,11 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -51,6 +51,10 @@
       <artifactId>kafka-clients</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.barnabas</groupId>
       <artifactId>barnabas-world-simulated</artifactId>
       <scope>test</scope>

@@ -93,6 +93,17 @@ acls:
   # The names of users.
   superUsers: []
 
+# Topics, ACLs, quotas and schemas, which a Job applies after each installation, upgrade and rollback. See docs/operating/apply.md.
+apply:
+  # The text of a file for barnabas apply, as from --set-file apply.file=cluster.yaml. Passwords come from the value users.
+  file: ""
+  # The files that it names, such as {order.avsc: TEXT}.
+  schemas: {}
+  # Whether it may delete topics and subjects, and change settings so that records are deleted.
+  allowDataLoss: false
+  # Each broker's limit for copying new replicas, per second, such as 20MiB. Empty means no limit.
+  throttle: ""
+
 racks:
   # Take broker.rack from the pod's label topology.kubernetes.io/zone, which Kubernetes sets from 1.35 on.
   fromZones: true

@@ -21,6 +21,13 @@ tls: {issuerRef: {name: ca, kind: ClusterIssuer}, extraNames: [log.example.org, 
 kerberos: {secretName: kerberos, serviceName: log}
 users: [{name: alice, secretName: alice}, {name: bob@example.org, secretName: users, key: bob}]
 acls: {enabled: true, superUsers: [alice]}
+apply:
+  file: |
+    topics: {orders: {partitions: 6, config: {retention.ms: 604800000}}}
+    schemas: {orders-value: {file: order.avsc}}
+  schemas: {order.avsc: '"string"'}
+  allowDataLoss: true
+  throttle: 20MiB
 racks: {fromZones: false, byNode: {"0": a}}
 tieredStorage: {bucket: events, prefix: production, region: eu-west-1, endpoint: "https://s3.example.org", secretName: bucket}
 schemaRegistry: {enabled: true}

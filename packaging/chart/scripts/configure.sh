@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Sets the passwords of the users in the arguments and the cluster-wide settings, and unregisters the brokers that a scale-down has stopped.
+# Sets the passwords of the users in the arguments and the cluster-wide settings, unregisters the brokers that a scale-down has stopped,
+# and applies the release's file.
 configure_commands $(seq 0 $((VOTERS - 1)))
 for user; do
   patiently barnabas users create --password-file "/etc/barnabas/users/$user" -- "$user"
@@ -9,3 +10,5 @@ for setting in $CLUSTER_SETTINGS; do
 done
 patiently barnabas cluster ready-to-remove --from-node "$NODES"
 patiently barnabas cluster remove-broker --from-node "$NODES"
+# shellcheck disable=SC2086 # One word for each argument.
+[ -z "$APPLY_OPTIONS" ] || patiently barnabas apply $APPLY_OPTIONS

@@ -128,6 +128,15 @@ env:
   - {name: BARNABAS_CLIENT_CONFIG, value: /tmp/admin.properties}
 {{- end }}
 
+{{/* The arguments of barnabas apply. Empty if the release has no file. */}}
+{{- define "barnabas.applyOptions" -}}
+{{- with .Values.apply | default dict -}}
+{{- if .file -}}
+/etc/barnabas/apply/apply.yaml{{ if .allowDataLoss }} --allow-data-loss{{ end }}{{ with .throttle }} --throttle {{ . }}{{ end }}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
 {{/* The pod of a hook, for a list of the root context, the script's name and users. */}}
 {{- define "barnabas.hookPod" -}}
 {{- $ := index . 0 -}}
@@ -141,6 +150,7 @@ containers:
       - {name: NODES, value: "{{ $.Values.nodes }}"}
       {{- if eq $script "configure" }}
       - {name: CLUSTER_SETTINGS, value: {{ include "barnabas.clusterSettings" $ | quote }}}
+      - {name: APPLY_OPTIONS, value: {{ include "barnabas.applyOptions" $ | quote }}}
       {{- end }}
     command:
       - bash
@@ -177,6 +187,15 @@ volumes:
         - secret:
             name: {{ quote .secretName }}
             items: [{key: {{ .key | default "password" | quote }}, path: "users/{{ .name }}"}]
+        {{- end }}
+        {{- if and (eq $script "configure") (include "barnabas.applyOptions" $) }}
+        - configMap:
+            name: {{ include "barnabas.name" $ }}-apply
+            items:
+              - {key: apply.yaml, path: apply/apply.yaml}
+              {{- range $file, $_ := $.Values.apply.schemas }}
+              - {key: {{ quote $file }}, path: "apply/{{ $file }}"}
+              {{- end }}
         {{- end }}
 {{- end }}
 

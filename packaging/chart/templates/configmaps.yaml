@@ -22,3 +22,14 @@ immutable: true
 data:
   internal: {{ include "barnabas.internalValues" . | quote }}
   voters: "{{ .Values.voters }}"
+{{- if include "barnabas.applyOptions" . }}
+---
+# Only the Job after an installation or an upgrade reads these files, so a change restarts no node.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-apply
+  namespace: {{ quote $.Release.Namespace }}
+  labels: {{- include "barnabas.labels" . | nindent 4 }}
+data: {{ merge (dict "apply.yaml" .Values.apply.file) (.Values.apply.schemas | default dict) | toJson }}
+{{- end }}

@@ -27,7 +27,7 @@ metadata:
   namespace: {{ quote $.Release.Namespace }}
   labels: {{- include "barnabas.labels" . | nindent 4 }}
   annotations:
-    helm.sh/hook: {{ if or .Values.users (include "barnabas.clusterSettings" .) }}post-install,{{ end }}post-upgrade,post-rollback
+    helm.sh/hook: {{ if or .Values.users (include "barnabas.clusterSettings" .) (include "barnabas.applyOptions" .) }}post-install,{{ end }}post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:

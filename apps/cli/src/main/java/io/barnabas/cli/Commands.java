@@ -2,6 +2,8 @@ package io.barnabas.cli;
 
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.cli.apply.ApplyCommand;
+import io.barnabas.cli.apply.ExportCommand;
 import io.barnabas.cli.cluster.ClusterCommand;
 import io.barnabas.cli.config.ConfigCommand;
 import io.barnabas.cli.dev.DevCommand;
@@ -89,6 +91,8 @@ public final class Commands implements Callable<Integer> {
     all.put("users", UsersCommand::new);
     all.put("acls", AclsCommand::new);
     all.put("quotas", QuotasCommand::new);
+    all.put("apply", ApplyCommand::new);
+    all.put("export", ExportCommand::new);
     all.put("tokens", TokensCommand::new);
     all.put("transactions", TransactionsCommand::new);
     all.put("cluster", ClusterCommand::new);

@@ -3,6 +3,8 @@ package io.barnabas.cli;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.api.StartupException;
+import io.barnabas.cli.apply.StartupApplication;
+import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.config.StartSettings;
 import io.barnabas.cli.takeover.TakeoverAtStart;
 import io.barnabas.console.Console;
@@ -51,6 +53,15 @@ final class ForegroundNode {
       Logging.useJson(world.clock());
     }
     NodeSettings all = given.read();
+    Optional<StartupApplication> application =
+        arguments.applied().isEmpty() && arguments.createdTopics().isEmpty()
+            ? Optional.empty()
+            : StartupApplication.prepare(
+                world,
+                all,
+                arguments.applied(),
+                arguments.createdTopics().orElse(""),
+                ClientFactory.fileOfEnvironment());
     if (arguments.takesOver() && hasKafkasDirectory(world.disk(), all)) {
       TakeoverAtStart.run(world, given, arguments.zooKeeperData());
     }
@@ -63,8 +74,11 @@ final class ForegroundNode {
     if (node.awaitReady()) {
       warnOfOfflinePartitions(node);
       KafkaBeans.registerIfAgentPresent(world, node.nodeId(), watch);
-      System.out.println(readyLine(node, all));
-      System.out.flush();
+      if (application.isEmpty()) {
+        printReadyLine(node, all);
+      } else {
+        startApplying(world, application.get(), node, watch, all);
+      }
     }
     Optional<String> failure = node.awaitTermination();
     if (failure.isEmpty()) {
@@ -74,6 +88,26 @@ final class ForegroundNode {
     node.close();
     Runtime.getRuntime().halt(FAILED);
     return FAILED;
+  }
+
+  /** Applies on another thread, so that this one notices a failure of the node meanwhile. */
+  private static void startApplying(
+      World world, StartupApplication application, Node node, NodeWatch watch, NodeSettings all) {
+    world
+        .threads()
+        .startPlatform(
+            "apply",
+            () -> {
+              if (application.run(
+                  node.addresses(), () -> watch.state().stage() == NodeWatch.Stage.STOPS)) {
+                printReadyLine(node, all);
+              }
+            });
+  }
+
+  private static void printReadyLine(Node node, NodeSettings settings) {
+    System.out.println(readyLine(node, settings));
+    System.out.flush();
   }
 
   private static boolean hasKafkasDirectory(Disk disk, NodeSettings settings) {

@@ -14,12 +14,25 @@ import java.util.Optional;
  * @param settings the settings on the command line, by name; they override those of the file
  * @param takesOver whether to take over data directories that belong to a stopped Kafka broker
  * @param zooKeeperData ZooKeeper's data directory, if that Kafka broker did not use KRaft
+ * @param applied the YAML file to apply once the node serves clients
+ * @param createdTopics the topics to create then, as in {@code KAFKA_CREATE_TOPICS}
  */
 record StartArguments(
     Optional<Path> file,
     Map<String, String> settings,
     boolean takesOver,
-    Optional<Path> zooKeeperData) {
+    Optional<Path> zooKeeperData,
+    Optional<Path> applied,
+    Optional<String> createdTopics) {
+
+  /** The arguments of a node that applies nothing. */
+  StartArguments(
+      Optional<Path> file,
+      Map<String, String> settings,
+      boolean takesOver,
+      Optional<Path> zooKeeperData) {
+    this(file, settings, takesOver, zooKeeperData, Optional.empty(), Optional.empty());
+  }
 
   /**
    * Parses the common forms of {@code barnabas start} without picocli. Returns empty for anything

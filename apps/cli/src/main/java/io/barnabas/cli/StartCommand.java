@@ -58,6 +58,22 @@ final class StartCommand implements Callable<Integer> {
       description = "With --take-over: the dataDir of that node's ZooKeeper, which is only read.")
   private @Nullable Path zooKeeperData;
 
+  @Option(
+      names = "--apply",
+      paramLabel = "FILE",
+      description =
+          "Apply this YAML file, as 'barnabas apply' does, before the node says that it is ready."
+              + " With TLS or SASL, $BARNABAS_CLIENT_CONFIG must name a client's settings.")
+  private @Nullable Path applied;
+
+  @Option(
+      names = "--create-topics",
+      paramLabel = "LIST",
+      description =
+          "Create these topics unless they exist, each as NAME:PARTITIONS:REPLICAS and optionally"
+              + " :CLEANUP_POLICY, with commas between them.")
+  private @Nullable String createdTopics;
+
   @Override
   public Integer call() {
     if (zooKeeperData != null && !takesOver) {
@@ -71,6 +87,8 @@ final class StartCommand implements Callable<Integer> {
             Optional.ofNullable(file == null ? plainFile : file),
             settings,
             takesOver,
-            Optional.ofNullable(zooKeeperData)));
+            Optional.ofNullable(zooKeeperData),
+            Optional.ofNullable(applied),
+            Optional.ofNullable(createdTopics)));
   }
 }

@@ -67,6 +67,24 @@ class ImageLimitsTest {
     return settings;
   }
 
+  @Test
+  void theFileAndTheListOfTopicsBecomeOptionsAndDelayTheHealthCheck() throws Exception {
+    write("opt/barnabas/barnabas", "#!/bin/sh\nshift 2\nprintf '[%s]' \"$@\"\n");
+    assertThat(run("BARNABAS_APPLY=/my files/a.yaml", "KAFKA_CREATE_TOPICS=a:1:1, b:2:1"))
+        .isEqualTo("[--apply][/my files/a.yaml][--create-topics][a:1:1, b:2:1]");
+    assertThat(run("KAFKA_CREATE_TOPICS=a:1:1*b:2:1;c", "KAFKA_CREATE_TOPICS_SEPARATOR=;*"))
+        .isEqualTo("[--create-topics][a:1:1\nb:2:1\nc]");
+    assertThat(run("KAFKA_CREATE_TOPICS=one:1:1\nb", "KAFKA_CREATE_TOPICS_SEPARATOR=$'\\n'"))
+        .isEqualTo("[--create-topics][one:1:1\nb]");
+    assertThat(settings().keySet()).noneMatch(name -> name.startsWith("create.topics"));
+
+    Process health = new ProcessBuilder(root.resolve("etc/kafka/docker/health").toString()).start();
+    assertThat(health.inputReader().readAllAsString()).contains("has not yet applied");
+    assertThat(health.waitFor()).isOne();
+    assertThat(run("KAFKA_CREATE_TOPICS=")).isEqualTo("[]");
+    assertThat(root.resolve("tmp/server.properties.applies")).doesNotExist();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "sys/fs/cgroup/memory/memory.limit_in_bytes, 256, 128, 32, 32",

@@ -29,6 +29,9 @@ public record Client(
   /** The start of the web console's client id. The address of the user's browser follows it. */
   public static final String CONSOLE_ID_PREFIX = "barnabas-console@";
 
+  /** The start of the client id with which a starting node applies a file or creates topics. */
+  public static final String STARTUP_ID_PREFIX = "barnabas-startup-";
+
   private static final Pattern CONSOLE_ID =
       Pattern.compile(CONSOLE_ID_PREFIX + "([0-9a-f.:]{1,45})");
 

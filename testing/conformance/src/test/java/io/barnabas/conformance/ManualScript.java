@@ -26,6 +26,7 @@ record ManualScript(String text, List<String> statements) {
   static List<String> walks() {
     return List.of(
         "node.sh",
+        "apply.sh",
         "features.sh",
         "cluster.sh",
         "security.sh",

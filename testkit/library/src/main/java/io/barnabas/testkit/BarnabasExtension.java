@@ -1,5 +1,6 @@
 package io.barnabas.testkit;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -131,6 +132,9 @@ final class BarnabasExtension
     for (String topic : test.topics()) {
       running.createTopic(topic, test.partitions());
     }
+    for (String file : test.apply()) {
+      running.cluster().apply(Path.of(file));
+    }
     Map<String, Optional<String>> replaced = new HashMap<>();
     running
         .cluster()
@@ -143,6 +147,6 @@ final class BarnabasExtension
   private static <T> T stored(
       ExtensionContext context, Object key, Class<T> type, Supplier<T> maker) {
     return Objects.requireNonNull(
-        context.getStore(NAMESPACE).getOrComputeIfAbsent(key, unused -> maker.get(), type));
+        context.getStore(NAMESPACE).getOrComputeIfAbsent(key, absentKey -> maker.get(), type));
   }
 }

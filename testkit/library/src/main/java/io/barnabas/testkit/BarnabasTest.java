@@ -42,6 +42,12 @@ public @interface BarnabasTest {
   /** The number of partitions of each of these topics. */
   int partitions() default 1;
 
+  /**
+   * YAML files to {@linkplain TestCluster#apply apply} before the class's first test. A relative
+   * path starts at the working directory, as in {@code src/test/resources/kafka.yaml}.
+   */
+  String[] apply() default {};
+
   /** Settings of all nodes, each as {@code name=value}. */
   String[] settings() default {};
 

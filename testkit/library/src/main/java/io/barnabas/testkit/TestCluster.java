@@ -2,6 +2,7 @@ package io.barnabas.testkit;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -35,6 +37,7 @@ public final class TestCluster implements AutoCloseable {
   private static final int MAX_NODES = 5;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration EXPLAIN_TIMEOUT = Duration.ofSeconds(30);
+  private static final Pattern CREATED_TOPIC = Pattern.compile("(?m)^Create the topic (\\S+)$");
 
   private final Installation installation;
   private final Workspace workspace;
@@ -83,6 +86,7 @@ public final class TestCluster implements AutoCloseable {
     ClientClasses.preload();
     awaitJoined(nodes);
     builder.topics.forEach(this::createTopic);
+    builder.files.forEach(this::apply);
   }
 
   /** The value for {@code bootstrap.servers}. */
@@ -176,6 +180,22 @@ public final class TestCluster implements AutoCloseable {
     settings.forEach((key, value) -> words.addAll(List.of(key, value)));
     callAny(words.toArray());
     callAll("check-topic", name);
+  }
+
+  /**
+   * Makes topics, users, ACLs, quotas and schemas match a YAML file, as {@code barnabas apply
+   * --allow-data-loss} does.
+   */
+  public void apply(Path file) {
+    List<String> command = installation.java(workspace, List.of(), "io.barnabas.cli.Main", "apply");
+    command.addAll(List.of("--bootstrap", reachable().get(0).member().internalAddress()));
+    command.addAll(List.of("--allow-data-loss", "--", file.toAbsolutePath().toString()));
+    Workspace.Result result = workspace.run(command, startTimeout());
+    result.check("apply " + file);
+    CREATED_TOPIC
+        .matcher(result.output())
+        .results()
+        .forEach(topic -> callAll("check-topic", topic.group(1)));
   }
 
   /** The leader of a partition. Waits for one that is not down, paused or isolated. */
@@ -348,6 +368,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<String, Integer> topics = new LinkedHashMap<>();
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final Map<String, String> passwords = new LinkedHashMap<>();
+    private final List<Path> files = new ArrayList<>();
     private int nodes = 1;
     private boolean hasTls;
     private boolean hasSchemaRegistry;
@@ -367,6 +388,12 @@ public final class TestCluster implements AutoCloseable {
     /** Adds a topic. */
     public Builder topic(String name, int partitions) {
       topics.put(name, partitions);
+      return this;
+    }
+
+    /** {@linkplain TestCluster#apply Applies} a YAML file once the nodes have started. */
+    public Builder apply(Path file) {
+      files.add(file);
       return this;
     }
 

@@ -31,6 +31,16 @@ public record ReplicationChange(String topic, int replicas, int changedPartition
                         : "writes with acks=all"));
   }
 
+  /**
+   * Plans the moves without starting them.
+   *
+   * @throws AdminException if there are too few brokers
+   */
+  public static void validate(MoveExecutor executor, String name, int count) {
+    BalanceInput input = executor.readBalanceInput();
+    new ReplicaPlan(input.brokers(), input.partitions()).movesToReplicationFactor(name, count);
+  }
+
   /** Adds or removes replicas, and waits until the new ones are in the ISR. */
   public static ReplicationChange run(MoveExecutor executor, String name, int count) {
     BalanceInput input = executor.readBalanceInput();

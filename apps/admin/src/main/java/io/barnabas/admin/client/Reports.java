@@ -78,6 +78,10 @@ public final class Reports implements AutoCloseable {
     this.config = config;
   }
 
+  public String clientId() {
+    return config.getProperty("client.id", "");
+  }
+
   /**
    * The registered brokers by id, with the fenced ones, as of the last response.
    *
@@ -112,6 +116,14 @@ public final class Reports implements AutoCloseable {
    */
   public NodeClient nodeClient() {
     return new NodeClient(config, true);
+  }
+
+  /** Creates such a client with another {@code client.id}. The caller closes it. */
+  public NodeClient nodeClient(String clientId) {
+    Properties own = new Properties();
+    own.putAll(config);
+    own.put("client.id", clientId);
+    return new NodeClient(own, true);
   }
 
   /** Sends a query to all registered brokers in parallel, and returns their reports. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param quotas the values by quota name
  */
 public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> quotas) {
-  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}(\\.[0-9]{1,9})?");
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,19}(\\.[0-9]{1,30})?");
 
   /** The names of the quotas that were set or removed for an entity. */
   public record Change(Map<String, @Nullable String> entity, List<String> changed) {}
@@ -72,6 +72,10 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
     return String.join(", ", parts);
   }
 
+  public static String text(ClientQuotaEntity entity) {
+    return text(ordered(entity));
+  }
+
   /** The types and names of an entity, the user first. A default has null as its name. */
   private static Map<String, @Nullable String> ordered(ClientQuotaEntity entity) {
     Map<String, @Nullable String> parts = new TreeMap<>(Comparator.reverseOrder());
@@ -79,7 +83,8 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
     return parts;
   }
 
-  private static double parse(String name, String value) {
+  /** Parses the value of a quota. A byte rate may have a unit. */
+  public static double parse(String name, String value) {
     if (NUMBER.matcher(value).matches()) {
       return Double.parseDouble(value);
     }

@@ -166,7 +166,7 @@ final class RegistryClient {
         Json.of(new Failure(OptionalInt.empty(), Optional.of(node.message()))));
   }
 
-  private static AdminException noRegistryException() {
+  static AdminException noRegistryException() {
     return new AdminException(
         "This cluster has no schema registry. Set schema.registry.listener on its brokers, or"
             + " schema.registry.url for an outside one.",

@@ -4,6 +4,7 @@ import io.barnabas.formats.Schemas;
 import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.reports.json.Json;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,15 @@ public record SchemaText(
    * @param name the name by which the schema refers to it
    */
   public record Reference(String name, String subject, int version) {}
+
+  /** The type that the extension of a schema's file implies. A .json file may also hold Avro. */
+  public static Optional<SchemaType> typeOfFile(String file) {
+    String name = file.toLowerCase(Locale.ROOT);
+    if (name.endsWith(".avsc")) {
+      return Optional.of(SchemaType.AVRO);
+    }
+    return name.endsWith(".proto") ? Optional.of(SchemaType.PROTOBUF) : Optional.empty();
+  }
 
   public SchemaType type() {
     return schemaType.orElse(SchemaType.AVRO);

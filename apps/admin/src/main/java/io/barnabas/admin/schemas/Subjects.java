@@ -123,6 +123,37 @@ public final class Subjects {
     } while (names.size() == NAMES_PER_REQUEST);
   }
 
+  /** The subjects that the user may see; empty if the cluster has no registry. */
+  public Optional<List<String>> namesIfAny() {
+    List<String> names = new ArrayList<>();
+    try {
+      forEachName(names::add);
+      return Optional.of(names);
+    } catch (AdminException e) {
+      if (RegistryClient.isRegistryAbsent(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** The failure of a request that needs a registry, in a cluster that has none. */
+  public static AdminException noRegistry() {
+    return RegistryClient.noRegistryException();
+  }
+
+  /** Returns the version of a subject that has this schema, if there is one. */
+  public Optional<SubjectVersion> find(String subject, SchemaText schema) {
+    return unlessMissing(() ->
+        versionOf(subject, client.send("POST", path(subject), Json.of(schema), Version.class)));
+  }
+
+  /** Returns the IDs of the schemas that refer to a version. */
+  public List<Integer> idsReferringTo(String subject, int version) {
+    String path = "%s/versions/%s/referencedby".formatted(path(subject), version);
+    return client.get(path, Numbers.class).body();
+  }
+
   /** Returns the subject's version numbers in ascending order, without the deleted ones. */
   public List<Integer> versions(String subject) {
     return client.get(path(subject) + "/versions", Numbers.class).body().stream().sorted().toList();
@@ -213,7 +244,7 @@ public final class Subjects {
    *
    * @throws InvalidSchemaException if they are too many or too large
    */
-  List<Referenced> referencesOf(SchemaText schema) {
+  public List<Referenced> referencesOf(SchemaText schema) {
     List<Referenced> found = new ArrayList<>();
     collectReferences(schema, new HashSet<>(), found);
     return found;
@@ -272,7 +303,7 @@ public final class Subjects {
       // Older registries need a version.
       check = client.send("POST", path + "/latest?verbose=true", Json.of(schema), Check.class);
     }
-    Optional<String> compared = comparedSubject(subject);
+    Optional<String> compared = latestInOwnContext(subject).map(SubjectVersion::subject);
     return new Verdict(
         check.body().is_compatible(),
         compared.isPresent(),
@@ -281,13 +312,11 @@ public final class Subjects {
   }
 
   /**
-   * The subject itself, or the target of its alias; empty if that has no versions. The latest
-   * version alone does not tell, because the registry also looks for it in other contexts.
+   * The latest version of the subject itself, or of the target of its alias. For a subject without
+   * versions, {@link #latest} would also look in other contexts.
    */
-  private Optional<String> comparedSubject(String subject) {
-    return unlessMissing(() -> versions(subject))
-        .flatMap(_ -> latest(subject))
-        .map(SubjectVersion::subject);
+  public Optional<SubjectVersion> latestInOwnContext(String subject) {
+    return unlessMissing(() -> versions(subject)).flatMap(_ -> latest(subject));
   }
 
   /**

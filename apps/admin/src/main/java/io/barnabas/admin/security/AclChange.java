@@ -72,7 +72,7 @@ public record AclChange(List<AclBinding> created, List<AclBinding> deleted) {
       Acls.create(admin, created);
     }
     if (!deleted.isEmpty()) {
-      Blocking.await(admin.deleteAcls(deleted.stream().map(AclBinding::toFilter).toList()).all());
+      Acls.deleteExactly(admin, deleted);
     }
     return effect;
   }

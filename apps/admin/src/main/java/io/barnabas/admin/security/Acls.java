@@ -58,6 +58,10 @@ public final class Acls {
     return sorted(acls);
   }
 
+  public static void deleteExactly(Admin admin, List<AclBinding> acls) {
+    Blocking.await(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all());
+  }
+
   /** Deletes the ACLs that match, and returns them. Without operations, all operations match. */
   public static List<Acl> delete(
       Admin admin,
@@ -97,14 +101,18 @@ public final class Acls {
    * @throws InvalidArgumentException if the ACL could cover no topic for that reason
    */
   public static void refuseWildcard(ResourcePattern pattern) {
-    String name = pattern.name();
-    boolean isAll = name.equals("*") && pattern.patternType() == PatternType.LITERAL;
-    if (pattern.resourceType() == ResourceType.TOPIC && name.contains("*") && !isAll) {
+    if (hasUselessWildcard(pattern)) {
       throw new InvalidArgumentException(
           ("No topic's name contains a star, so an ACL for '%s' would cover none. For all topics"
                   + " that begin with a text, use a prefix (--prefix); for all, '*' alone.")
-              .formatted(name));
+              .formatted(pattern.name()));
     }
+  }
+
+  /** Whether a pattern for topics has a star that an ACL would take literally. */
+  public static boolean hasUselessWildcard(ResourcePattern pattern) {
+    boolean isAll = pattern.name().equals("*") && pattern.patternType() == PatternType.LITERAL;
+    return pattern.resourceType() == ResourceType.TOPIC && pattern.name().contains("*") && !isAll;
   }
 
   private static AclBindingFilter filter(

@@ -31,6 +31,8 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
   /**
    * Reads the users' roles from all brokers, because each has its own configuration file. Brokers
    * that this machine cannot reach are skipped.
+   *
+   * @param client has {@link Tokens#OPERATOR_CLIENT_ID}, without which brokers report no roles
    */
   public static ProtectedUsers read(Admin admin, NodeClient client) {
     Collection<Node> brokers = Blocking.await(admin.describeCluster().nodes());
@@ -78,7 +80,12 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
 
   /** Why one user must not be deleted; empty if it may. */
   public Optional<String> deletionRisk(String user) {
-    return reasonNotToDelete(user, leavesSuperUser(List.of(user)));
+    return deletionRisk(user, List.of(user));
+  }
+
+  /** Why a user must not be deleted as one of these; empty if it may. */
+  public Optional<String> deletionRisk(String user, List<String> allDeleted) {
+    return reasonNotToDelete(user, leavesSuperUser(allDeleted));
   }
 
   /**

@@ -89,12 +89,22 @@ public final class Tokens {
     return tokensNamingUser(admin, user).map(tokens -> expireNow(admin, user, tokens));
   }
 
+  /** Whether this client sees a token that the user owns or has requested. */
+  public static boolean existFor(Admin admin, String name) {
+    return tokensNamingUser(admin, user(name)).orElse(List.of()).stream()
+        .anyMatch(token -> belongsTo(token.tokenInfo(), user(name)));
+  }
+
+  private static boolean belongsTo(TokenInformation token, KafkaPrincipal user) {
+    return token.owner().equals(user) || token.tokenRequester().equals(user);
+  }
+
   private static List<String> expireNow(
       Admin admin, KafkaPrincipal user, List<DelegationToken> tokens) {
     List<String> ended = new ArrayList<>();
     for (DelegationToken token : tokens) {
       TokenInformation about = token.tokenInfo();
-      if (about.owner().equals(user) || about.tokenRequester().equals(user)) {
+      if (belongsTo(about, user)) {
         expireNow(admin, token.hmac());
         ended.add(about.tokenId());
       }

@@ -16,6 +16,10 @@ import org.apache.kafka.common.errors.ResourceNotFoundException;
 
 /** Lists, creates and deletes the users that authenticate with SCRAM. */
 public final class Users {
+  /** The mechanisms for which a new password is stored. */
+  public static final List<ScramMechanism> MECHANISMS =
+      List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
+
   private static final int ITERATIONS = 4096;
 
   private Users() {}
@@ -50,12 +54,17 @@ public final class Users {
 
   /** Creates a user, or replaces its password. */
   public static void setPassword(Admin admin, String user, String password) {
+    setPassword(admin, user, password, MECHANISMS);
+  }
+
+  /** Sets a user's password for these mechanisms, and leaves its other credentials as they are. */
+  public static void setPassword(
+      Admin admin, String user, String password, List<ScramMechanism> mechanisms) {
     if (password.isEmpty()) {
       throw new AdminException("The password must not be empty.");
     }
     // One request may change only one credential of a user.
-    for (ScramMechanism mechanism :
-        List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
+    for (ScramMechanism mechanism : mechanisms) {
       ScramCredentialInfo info = new ScramCredentialInfo(mechanism, ITERATIONS);
       Blocking.await(
           admin

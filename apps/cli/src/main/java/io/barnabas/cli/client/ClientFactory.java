@@ -132,9 +132,12 @@ public final class ClientFactory {
    * which must not get the credentials of the first.
    */
   private Optional<Path> defaultFile() {
-    return unlessBlank(System.getenv("BARNABAS_CLIENT_CONFIG"))
-        .filter(_ -> !isSecondCluster)
-        .map(Path::of);
+    return fileOfEnvironment().filter(_ -> !isSecondCluster);
+  }
+
+  /** The file that {@code BARNABAS_CLIENT_CONFIG} names. */
+  public static Optional<Path> fileOfEnvironment() {
+    return unlessBlank(System.getenv("BARNABAS_CLIENT_CONFIG")).map(Path::of);
   }
 
   private Addresses addresses() {
@@ -248,6 +251,13 @@ public final class ClientFactory {
     return new Reports(adminConfig());
   }
 
+  /** Creates a client for reports with the given {@code client.id}. The caller must close it. */
+  public Reports reports(String clientId) {
+    Properties config = adminConfig();
+    config.put("client.id", clientId);
+    return new Reports(config);
+  }
+
   /**
    * Creates a client for the nodes' diagnostic reports without first checking that a broker is
    * reachable, for commands that may never use it.
@@ -330,6 +340,11 @@ public final class ClientFactory {
   /** Whether the clients resolve references such as {@code ${file:/path:key}}. */
   public boolean hasConfigProviders() {
     return file().settings().containsKey("config.providers");
+  }
+
+  /** The clients' {@code security.protocol}. */
+  public String securityProtocol() {
+    return file().protocol();
   }
 
   /** Whether the clients authenticate with a password or a token. */

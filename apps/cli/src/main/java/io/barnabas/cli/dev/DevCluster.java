@@ -1,7 +1,12 @@
 package io.barnabas.cli.dev;
 
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.declared.Declaration;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.apply.ApplyCommand;
+import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.reports.json.Json;
+import io.barnabas.world.Printable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -35,6 +40,7 @@ final class DevCluster {
   private final boolean isTemporary;
   private final PrintStream out;
   private final boolean isJson;
+  private final Optional<Declaration> declaration;
   private final ConcurrentNavigableMap<Integer, DevNode> nodes = new ConcurrentSkipListMap<>();
 
   /** The IDs of the nodes that have become ready at least once. */
@@ -47,7 +53,7 @@ final class DevCluster {
 
   /**
    * Is released when the cluster should shut down: all nodes have exited unexpectedly, one could
-   * not start, or standard input has ended.
+   * not start, the file could not be applied, or standard input has ended.
    */
   private final CountDownLatch over = new CountDownLatch(1);
 
@@ -71,7 +77,13 @@ final class DevCluster {
 
   record ReadyNode(int id, String address, long pid, String log) {}
 
-  DevCluster(List<DevMember> members, Path directory, boolean isTemporary, boolean isJson) {
+  DevCluster(
+      List<DevMember> members,
+      Path directory,
+      boolean isTemporary,
+      boolean isJson,
+      Optional<Declaration> declaration) {
+    this.declaration = declaration;
     this.members = members;
     this.directory = directory;
     this.isTemporary = isTemporary;
@@ -161,7 +173,7 @@ final class DevCluster {
               .formatted(member.id(), member.address(), node.pid(), member.log()));
       ready.add(member.id());
       if (ready.size() == members.size() && !hasSaidHowToUse.getAndSet(true)) {
-        printConnectionDetails();
+        Thread.ofVirtual().name("apply").start(this::applyAndPrintConnectionDetails);
       }
     }
     int exitCode = node.awaitExitCode();
@@ -190,8 +202,25 @@ final class DevCluster {
         : "has ended with exit code %s: %s".formatted(exitCode, node.lastLogLine());
   }
 
-  private void printConnectionDetails() {
+  /** Ends the cluster with a failure if its file cannot be applied. */
+  private void applyAndPrintConnectionDetails() {
     String bootstrap = members.stream().map(DevMember::address).collect(Collectors.joining(","));
+    try {
+      if (declaration.isPresent()) {
+        ApplyCommand.applyWithDefaults(
+            ClientFactory.of(bootstrap, Optional.empty()),
+            declaration.get(),
+            line -> printLine(Printable.line(line)));
+      }
+    } catch (RuntimeException e) {
+      System.err.println(ErrorMessages.of(e));
+      over.countDown();
+      return;
+    }
+    printConnectionDetails(bootstrap);
+  }
+
+  private void printConnectionDetails(String bootstrap) {
     Optional<String> registry =
         members.stream()
             .flatMap(each -> each.schemaRegistry().stream())

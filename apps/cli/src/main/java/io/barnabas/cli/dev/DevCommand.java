@@ -1,10 +1,13 @@
 package io.barnabas.cli.dev;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.declared.Declaration;
+import io.barnabas.cli.apply.DeclarationFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +73,12 @@ public final class DevCommand implements Callable<Integer> {
               + " --port, its ports follow the console's port.")
   private boolean hasSchemaRegistry;
 
+  @Option(
+      names = "--apply",
+      paramLabel = "FILE",
+      description = "Apply this YAML file, as 'barnabas apply' does, before the cluster is ready.")
+  private @Nullable Path applied;
+
   /**
    * Sets the node count. It is validated during argument parsing, so that a wrong count fails
    * before anything is prepared.
@@ -88,6 +97,7 @@ public final class DevCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    Optional<Declaration> declaration = Optional.ofNullable(applied).map(DeclarationFile::read);
     OptionalInt first = port == null ? OptionalInt.empty() : OptionalInt.of(port);
     Path given = directory;
     if (given != null && Files.exists(given) && !Files.isDirectory(given)) {
@@ -103,7 +113,7 @@ public final class DevCommand implements Callable<Integer> {
     if (hasSchemaRegistry) {
       members = DevLayout.addSchemaRegistry(place.normalize(), members, first.isEmpty());
     }
-    return new DevCluster(members, place, isTemporary, isJson).run(stopsOnEof);
+    return new DevCluster(members, place, isTemporary, isJson, declaration).run(stopsOnEof);
   }
 
   private static List<DevMember> open(

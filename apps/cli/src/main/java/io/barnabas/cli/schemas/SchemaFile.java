@@ -3,6 +3,7 @@ package io.barnabas.cli.schemas;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.schemas.SchemaText;
+import io.barnabas.admin.schemas.SubjectVersion;
 import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.formats.schema.SchemaLimits;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The arguments that name a subject, and a file with a new schema for it. */
-final class SchemaFile {
+public final class SchemaFile {
   private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+):([0-9]{1,9})");
 
   @Parameters(
@@ -72,35 +72,32 @@ final class SchemaFile {
   }
 
   private SchemaType type(Subjects registry) {
-    String name = file.toLowerCase(Locale.ROOT);
-    if (type != null) {
-      return type;
-    } else if (name.endsWith(".avsc")) {
-      return SchemaType.AVRO;
-    } else if (name.endsWith(".proto")) {
-      return SchemaType.PROTOBUF;
-    }
-    return registry
-        .latest(subject)
+    return Optional.ofNullable(type)
+        .or(() -> SchemaText.typeOfFile(file))
+        .or(() -> registry.latest(subject).map(SubjectVersion::type))
         .orElseThrow(() ->
             new InvalidArgumentException(
-                "Say with --type avro, protobuf or json what the schema is."))
-        .type();
+                "Say with --type avro, protobuf or json what the schema is."));
   }
 
   private String text() {
     try (InputStream in = file.equals("-") ? System.in : new FileInputStream(file)) {
-      byte[] bytes = in.readNBytes(SchemaLimits.MAX_SCHEMA_BYTES + 1);
-      if (bytes.length > SchemaLimits.MAX_SCHEMA_BYTES) {
-        throw new AdminException(String.valueOf(SchemaLimits.tooLarge().getMessage()));
-      }
-      String text = PropertiesFile.text(bytes);
-      SchemaKeywords.rejectNonSchemaJson(text);
-      // Convert bare carriage returns: a comment in a schema ends only at a line feed, so it would
-      // otherwise swallow the rest of the file.
-      return text.contains("\n") ? text : text.replace('\r', '\n');
+      return text(in);
     } catch (IOException e) {
       throw new AdminException("The file cannot be read: " + e.getMessage() + ".", e);
     }
+  }
+
+  /** Reads the text of a schema, in any encoding of a settings file. */
+  public static String text(InputStream in) throws IOException {
+    byte[] bytes = in.readNBytes(SchemaLimits.MAX_SCHEMA_BYTES + 1);
+    if (bytes.length > SchemaLimits.MAX_SCHEMA_BYTES) {
+      throw new AdminException(String.valueOf(SchemaLimits.tooLarge().getMessage()));
+    }
+    String text = PropertiesFile.text(bytes);
+    SchemaKeywords.rejectNonSchemaJson(text);
+    // Convert bare carriage returns: a comment in a schema ends only at a line feed, so it would
+    // otherwise swallow the rest of the file.
+    return text.contains("\n") ? text : text.replace('\r', '\n');
   }
 }

@@ -15,7 +15,7 @@ import java.util.Objects;
  * Reads a password from a file or a pipe. It accepts the same encodings as a client settings file,
  * so that the password is decoded the same way in both.
  */
-final class PasswordFile {
+public final class PasswordFile {
   private PasswordFile() {}
 
   /**
@@ -24,7 +24,7 @@ final class PasswordFile {
    *
    * @throws AdminException if the encoding is unknown
    */
-  static String firstLine(InputStream source) throws IOException {
+  public static String firstLine(InputStream source) throws IOException {
     InputStream in = new BufferedInputStream(source);
     in.mark(2);
     int first = in.read();

@@ -49,7 +49,7 @@ public final class DescribeClusterHandler extends Handler<DescribeClusterRequest
   }
 
   private DescribeClusterResponseData describe(DescribeClusterRequestData request, Call call) {
-    ListenerView view = views.of(call.client());
+    ListenerView view = views.of(call);
     DescribeClusterResponseData response =
         new DescribeClusterResponseData()
             .setClusterId(view.image().clusterId())

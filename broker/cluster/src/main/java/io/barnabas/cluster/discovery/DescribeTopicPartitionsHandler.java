@@ -46,7 +46,7 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
       call.close("The cursor of a DescribeTopicPartitions request has a negative partition");
       return;
     }
-    ListenerView view = views.of(call.client());
+    ListenerView view = views.of(call);
     SortedSet<String> names = names(request.topics(), view.image());
     List<DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic> forbidden =
         new ArrayList<>();

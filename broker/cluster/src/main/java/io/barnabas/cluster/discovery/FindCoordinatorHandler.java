@@ -127,7 +127,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     }
     int number = Coordinator.partitionOf(key, topic.get().partitions().size());
     PartitionImage partition = topic.get().partitions().get(number);
-    ListenerView view = views.of(call.client());
+    ListenerView view = views.of(call);
     if (partition == null || !view.brokers().containsKey(partition.leader())) {
       return notAvailable();
     }

@@ -4,6 +4,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,7 +31,7 @@ final class ListenerView {
   /** Creates the view of the current metadata image for a client's listener. */
   @FunctionalInterface
   interface Source {
-    ListenerView of(Client client);
+    ListenerView of(Call call);
   }
 
   /**
@@ -38,7 +39,8 @@ final class ListenerView {
    *
    * @param absent selects, by ID, brokers to show as fenced even if they are not
    */
-  ListenerView(ClusterImage image, Client client, IntPredicate absent) {
+  ListenerView(ClusterImage image, Call call, IntPredicate absent) {
+    Client client = call.client();
     this.image = image;
     for (MetadataRecord.BrokerImage broker : image.brokers().values()) {
       if (absent.test(broker.id())) {
@@ -48,7 +50,7 @@ final class ListenerView {
           .filter(endpoint -> endpoint.listener().equals(client.listenerName()))
           .findFirst()
           .map(endpoint ->
-              isOwnConsole(client) ? endpointAtConnectedAddress(client, endpoint) : endpoint)
+              isOwnClient(call, endpoint) ? endpointAtConnectedAddress(client, endpoint) : endpoint)
           .ifPresent(endpoint ->
               reachable.put(
                   broker.id(),
@@ -65,12 +67,17 @@ final class ListenerView {
   }
 
   /**
-   * Returns whether the client is the web console of the cluster's only broker, connected from the
-   * same machine. The console is given the address to which it has connected, because in a
-   * container it often cannot reach the advertised one.
+   * Returns whether the client is the web console or the startup client of the cluster's only
+   * broker, connected from the same machine. It is given the address to which it has connected,
+   * because in a container it often cannot reach the advertised one. With TLS the startup client
+   * needs the advertised name, to verify the certificate.
    */
-  private boolean isOwnConsole(Client client) {
-    if (client.browser().isEmpty() || image.brokers().size() != 1) {
+  private boolean isOwnClient(Call call, MetadataRecord.Endpoint endpoint) {
+    Client client = call.client();
+    boolean isStartup =
+        call.clientId().startsWith(Client.STARTUP_ID_PREFIX)
+            && !endpoint.securityProtocol().endsWith("SSL");
+    if ((client.browser().isEmpty() && !isStartup) || image.brokers().size() != 1) {
       return false;
     }
     InetAddress remote = client.remoteAddress().getAddress();

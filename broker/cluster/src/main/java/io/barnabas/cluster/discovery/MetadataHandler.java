@@ -62,7 +62,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
               .data());
       return;
     }
-    ListenerView view = views.of(call.client());
+    ListenerView view = views.of(call);
     MetadataResponseData response =
         new MetadataResponseData()
             .setClusterId(view.image().clusterId())

@@ -115,8 +115,11 @@ public final class AclAdmission implements Admission {
         : Errors.CLUSTER_AUTHORIZATION_FAILED;
   }
 
-  private static boolean isOwnTool(String clientId) {
-    return clientId.equals(OWN_TOOL) || clientId.startsWith(Client.CONSOLE_ID_PREFIX);
+  /** Whether a client says that it is a command for ACLs, the console, or a starting node. */
+  public static boolean isOwnTool(String clientId) {
+    return clientId.equals(OWN_TOOL)
+        || clientId.startsWith(Client.CONSOLE_ID_PREFIX)
+        || clientId.startsWith(Client.STARTUP_ID_PREFIX);
   }
 
   /**

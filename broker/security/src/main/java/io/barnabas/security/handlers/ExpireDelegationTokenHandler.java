@@ -6,6 +6,7 @@ import io.barnabas.api.audit.Change;
 import io.barnabas.control.Controller;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
+import io.barnabas.security.acl.AclAdmission;
 import io.barnabas.security.commands.ExpireDelegationToken;
 import io.barnabas.security.credentials.DelegationTokens;
 import java.time.Instant;
@@ -45,7 +46,7 @@ final class ExpireDelegationTokenHandler
   /** Whether the client says that it is the command line or the console. That grants nothing. */
   static boolean isOperatorTool(Call call) {
     return call.clientId().equals(ExpireDelegationToken.OPERATOR_CLIENT_ID)
-        || call.clientId().startsWith(Client.CONSOLE_ID_PREFIX);
+        || AclAdmission.isOwnTool(call.clientId());
   }
 
   @Override

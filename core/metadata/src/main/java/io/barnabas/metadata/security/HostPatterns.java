@@ -38,7 +38,7 @@ public final class HostPatterns {
    *
    * @throws InvalidRequestException with a message for the client
    */
-  static void validate(String host) {
+  public static void validate(String host) {
     if (host.isEmpty()) {
       throw new InvalidRequestException("Host pattern cannot be null or empty");
     }

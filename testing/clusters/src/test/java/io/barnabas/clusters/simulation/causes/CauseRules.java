@@ -83,7 +83,11 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
 
   private static boolean isReassignment(Cause cause) {
     return switch (cause.type()) {
-      case REASSIGNMENT_STARTED, REASSIGNMENT_COMPLETED, REASSIGNMENT_CANCELLED -> true;
+      case REASSIGNMENT_STARTED,
+          REPLICAS_REQUESTED,
+          REASSIGNMENT_COMPLETED,
+          REASSIGNMENT_CANCELLED ->
+          true;
       case BROKER_LOST,
           DISK_LOST,
           TOO_FEW_REPLICAS,
@@ -135,7 +139,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
           before.broker(node).orElseThrow().fenced()
               || entry.stream()
                   .anyMatch(each -> each.kind() == EventKind.BROKER_FENCED && each.node() == node);
-      case REASSIGNMENT_STARTED -> faults.hit(OPERATOR, REASSIGNMENT);
+      case REASSIGNMENT_STARTED, REPLICAS_REQUESTED -> faults.hit(OPERATOR, REASSIGNMENT);
       case REASSIGNMENT_COMPLETED -> faults.hit(OPERATOR, REASSIGNMENT, Fault.BALANCER);
       case BROKER_LOST, VOTER_LOST, TARGET_LOST -> faults.isDisturbed(node);
       case DISK_LOST, DISK_USAGE -> faults.hit(node, DISK_ERROR, FULL_DISK, Fault.DAMAGE);

@@ -48,6 +48,11 @@ public final class Tools {
     }
   }
 
+  /** Runs a command once without interrupting it, and throws its failure. */
+  public <T> T once(Function<Reports, T> command) {
+    return run(Integer.MAX_VALUE, command);
+  }
+
   /** Repeats a command until it succeeds. */
   public <T> T insist(String what, Function<Reports, T> command) {
     List<T> results = new ArrayList<>();

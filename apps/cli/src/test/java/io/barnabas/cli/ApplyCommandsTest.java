@@ -1,0 +1,186 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.cli.apply.StartupApplication;
+import io.barnabas.console.ConsoleSettings;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.server.Node;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code apply}, {@code export} and a starting node, with real files and real authentication. */
+@Tag("slow")
+class ApplyCommandsTest {
+  private static final Map<String, String> SECURED =
+      Map.of(
+          "listeners", "SASL_PLAINTEXT://127.0.0.1:0",
+          "sasl.enabled.mechanisms", "SCRAM-SHA-512",
+          "initial.scram.users", "root=secret",
+          "delegation.token.secret.key", "key",
+          "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+          "super.users", "User:root");
+
+  @TempDir private Path directory = Path.of("target");
+
+  private Path write(String name, String text) {
+    try {
+      return Files.writeString(directory.resolve(name), text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path login(String user, String password) {
+    return write(
+        user + ".properties",
+        "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"
+            + "sasl.username=%s\nsasl.password=%s".formatted(user, password));
+  }
+
+  private Terminal as(ServedNode node, String user, String password) {
+    return new Terminal(
+        "-b %s --client-config %s".formatted(node.address(), login(user, password)));
+  }
+
+  private NodeSettings settings(Map<String, String> given) throws Exception {
+    Map<String, String> all = new HashMap<>(given);
+    all.put("log.dirs", directory.resolve("data").toString());
+    return ConsoleSettings.CATALOG.parse(all);
+  }
+
+  @Test
+  void aPreviewHasItsOwnExitCodeAndTheLinesOfTheApplication() throws Exception {
+    write("order.avsc", "\ufeff{\"type\": \"string\"}\r\n");
+    Path file =
+        write(
+            "shop.yaml",
+            """
+            topics: {orders: {partitions: 2}}
+            users: {ann: {acls: [{allow: read, topic: orders}]}}
+            schemas: {orders-value: {file: order.avsc}}
+            """);
+    Map<String, String> registry = Map.of("schema.registry.listener", "http://127.0.0.1:0");
+    try (ServedNode node = ServedNode.start(directory.resolve("data"), registry)) {
+      Terminal terminal = node.terminal();
+      Terminal.Result preview = terminal.run("apply --dry-run " + file);
+      assertThat(preview.exitCode()).as("%s", preview).isEqualTo(3);
+      String[] parts = preview.output().split("Nothing is changed yet.* --plan ", -1);
+      assertThat(parts[0]).contains("Create the topic orders", "enforces them only with");
+      assertThat(terminal.run("apply --dry-run --json " + file).output())
+          .startsWith("{\"plan\":\"%s\",".formatted(parts[1].strip()))
+          .contains("\"action\":\"CREATE_TOPIC\"");
+
+      assertThat(terminal.errors(1, "apply --plan 0 " + file)).contains("Nothing was changed");
+      assertThat(terminal.output("apply --plan %s %s".formatted(parts[1].strip(), file)))
+          .isEqualTo(parts[0] + "Made 3 changes. The cluster matches the file.\n");
+      for (String export : new String[] {"export", "export --json", "export --only topics"}) {
+        assertThat(terminal.output("apply --dry-run " + write("e", terminal.output(export))))
+            .isEqualTo("The cluster matches the file.\n");
+      }
+    }
+  }
+
+  @Test
+  void passwordsWorkAndCallersKeepTheirAccess() throws Exception {
+    write("ann.txt", "hunter2\r\n");
+    String ann = "users:\n  ann:\n    password: {file: ann.txt}\n    acls:\n";
+    String onTopics = "      - {allow: all, topic: ann., prefixed: true}\n";
+    Path file = write("ann.yaml", ann + onTopics + "      - {allow: alter, cluster: true}\n");
+    try (ServedNode node = ServedNode.start(directory.resolve("data"), SECURED)) {
+      Terminal root = as(node, "root", "secret");
+      assertThat(root.output("apply --json " + file)).contains("ann").doesNotContain("hunter2");
+      Terminal own = as(node, "ann", "hunter2");
+      assertThat(own.errors(1, "apply " + write("less.yaml", ann + onTopics)))
+          .contains("less.yaml:2: users > ann: With these ACLs, User:ann could no longer");
+      assertThat(own.errors(1, "apply " + write("gone.yaml", "users: {root: {absent: true}}")))
+          .contains("no super user has a SCRAM password");
+      assertThat(own.errors(1, "apply " + write("gone.yaml", "users: {ann: {absent: true}}")))
+          .contains("You are authenticated as ann.");
+      assertThat(own.errors(1, "apply " + write("t.yaml", "topics: {ann.a: , bob.a: }")))
+          .contains("topics > bob.a: ", "TOPIC_AUTHORIZATION_FAILED");
+      assertThat(root.output("topics list")).contains("no topics");
+
+      write("ann.txt", "hunter3");
+      assertThat(root.errors(1, "apply --replace-password bob " + file)).contains("of bob");
+      root.output("apply --replace-password ann " + file);
+      as(node, "ann", "hunter3").output("apply " + write("t.yaml", "topics: {ann.a: }"));
+
+      as(node, "ann", "hunter3").output("tokens create");
+      root.output("apply " + write("gone.yaml", "users: {ann: {absent: true}}"));
+      assertThat(root.output("tokens list --json") + root.output("export"))
+          .doesNotContain("ann:", "\"ann\"");
+    }
+  }
+
+  /** As in a container whose port is published under another number. */
+  @Test
+  void aStartingNodeThatCannotReachItsAdvertisedAddressAppliesAFile() throws Exception {
+    NodeSettings settings =
+        settings(
+            Map.of(
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0",
+                "advertised.listeners",
+                "PLAINTEXT://127.0.0.1:" + FreePorts.one()));
+    Path file = write("f.yaml", "topics: {f: {replicas: 2}}");
+    String list = "a:2:1:compact,many:1:3,b:3:1,a:5:1";
+    StartupApplication application =
+        StartupApplication.prepare(
+                RealWorld.create(), settings, Optional.of(file), list, Optional.empty())
+            .orElseThrow();
+    try (Node node = Node.start(RealWorld.create(), settings)) {
+      assertThat(node.awaitReady()).isTrue();
+      AtomicInteger attempts = new AtomicInteger();
+      boolean isApplied =
+          application.run(
+              node.addresses(),
+              () -> {
+                if (attempts.incrementAndGet() == 2) {
+                  write("f.yaml", "topics: {f: }\nusers: {u: {acls: {allow: read, topic: f}}}");
+                }
+                return attempts.get() > 2;
+              });
+      assertThat(isApplied).isTrue();
+      assertThat(attempts).hasValue(2);
+      ClusterImage image = node.image();
+      assertThat(image.topicIds()).containsOnlyKeys("a", "b", "f");
+      assertThat(image.topicByName("a").orElseThrow().partitions()).hasSize(2);
+      assertThat(image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, "a")))
+          .containsEntry("cleanup.policy", "compact");
+      assertThat(image.security().acls()).hasSize(1);
+    }
+  }
+
+  @Test
+  void aStartingNodeWithSaslNeedsTheSettingsOfAClient() throws Exception {
+    NodeSettings settings = settings(SECURED);
+    Optional<Path> file = Optional.of(write("f.yaml", "topics: {f: }"));
+    var world = RealWorld.create();
+    assertThatThrownBy(
+            () -> StartupApplication.prepare(world, settings, file, "", Optional.empty()))
+        .hasMessageContaining("BARNABAS_CLIENT_CONFIG");
+    try (Node node = Node.start(world, settings)) {
+      assertThat(node.awaitReady()).isTrue();
+      AtomicInteger attempts = new AtomicInteger();
+      StartupApplication.prepare(world, settings, file, "", Optional.of(login("root", "secret")))
+          .orElseThrow()
+          .run(node.addresses(), () -> attempts.incrementAndGet() > 1);
+      assertThat(node.image().topicIds()).containsOnlyKeys("f");
+    }
+  }
+}
