@@ -44,13 +44,11 @@ final class FetchSession {
   /** The epoch that the next request must have. */
   private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
 
-  /**
-   * The monotonic time of the session's last use. It and the size are guarded by the lock of {@link
-   * FetchSessions}, which evicts by them.
-   */
-  private long lastUsedMs;
+  /** The monotonic time of the session's last use. */
+  private volatile long lastUsedMs;
 
-  private long size;
+  /** The accounted heap bytes, which change only under a lock of {@link FetchSessions}. */
+  private volatile long size;
 
   /** Creates a session in which all partitions are due for a read. */
   FetchSession(int id, boolean usesTopicIds, long nowMs, List<FetchedPartition> fetched) {
@@ -197,7 +195,7 @@ final class FetchSession {
     epoch = FetchMetadata.nextEpoch(epoch);
   }
 
-  // --- under the sessions' lock
+  // --- for the caches of sessions
 
   long createdMs() {
     return createdMs;

@@ -1,55 +1,49 @@
 package io.barnabas.records.fetch;
 
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Mutex;
 import io.barnabas.world.heap.HeapAllowance;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetch sessions of all clients. Their number and their bytes are limited. A new session
- * replaces one that was not used for two minutes. Failing that, it replaces the smallest session
- * that is smaller than itself and two minutes old. Failing that, the client goes on without a
- * session. Thread-safe.
+ * The fetch sessions of all clients. A client whose session does not fit goes on without one.
+ * Thread-safe.
  *
  * <p>Each broker has sessions of its own, which no other client can evict. A follower that had to
  * name thousands of partitions in each request would fall out of sync. They alone may be as large
  * as all sessions of consumers, which is more than the controller allows replicas for.
+ *
+ * <p>Followers' sessions have even IDs and consumers' sessions odd ones, so the two kinds share no
+ * lock. A consumer takes a lock only to open, resize or close its session.
  */
 final class FetchSessions {
   private static final long EVICTION_MS = 120_000;
 
   private final World world;
-  private final int slots;
-  private final HeapAllowance heap;
-  private final ReentrantLock lock = new ReentrantLock();
-
-  /** The consumers' fetch sessions by ID, least recently used first. */
-  private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
-
+  private final Mutex consumersLock = new Mutex();
+  private final ConsumerSessions ofConsumers;
+  private final Mutex followersLock = new Mutex();
   private final FollowerSessions ofBrokers;
   private final LongAdder openSessions;
   private final LongAdder evictions;
-  private long bytes;
 
   FetchSessions(World world, int slots) {
     this.world = world;
-    this.slots = slots;
-    heap = world.heap().of(RecordsDeclarations.FETCH_SESSIONS);
-    ofBrokers =
-        new FollowerSessions(world.heap().of(RecordsDeclarations.FOLLOWER_SESSIONS), this::close);
     openSessions = world.counters().count("open-fetch-sessions");
     evictions = world.counters().count("fetch-session-evictions");
+    HeapAllowance heap = world.heap().of(RecordsDeclarations.FETCH_SESSIONS);
+    ofConsumers = new ConsumerSessions(heap, slots, this::close, evictions::increment);
+    ofBrokers =
+        new FollowerSessions(world.heap().of(RecordsDeclarations.FOLLOWER_SESSIONS), this::close);
   }
 
   /** Finds a request's session, and applies the request's changes to it. */
@@ -94,95 +88,73 @@ final class FetchSessions {
   /** Opens a session if it fits. A follower's may replace earlier ones. */
   Optional<FetchSession> open(
       List<FetchedPartition> fetched, boolean usesTopicIds, OptionalInt broker) {
-    lock.lock();
-    try {
-      long nowMs = nowMs();
-      long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
-      if (broker.isPresent()) {
-        evictions.add(ofBrokers.removeIdle(nowMs - EVICTION_MS));
-      }
-      if (broker.isPresent() && !fetched.isEmpty() && ofBrokers.fits(broker.getAsInt(), size)) {
-        FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
-        openSessions.increment();
-        evictions.add(ofBrokers.addAndEvictOverlapping(broker.getAsInt(), session, fetched));
-        return Optional.of(session);
-      }
-      if (fetched.isEmpty() || !evictToFit(size, nowMs)) {
-        return Optional.empty();
-      }
-      FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
-      sessions.put(session.id(), session);
-      openSessions.increment();
-      add(session.size());
-      return Optional.of(session);
-    } finally {
-      lock.unlock();
+    if (fetched.isEmpty()) {
+      return Optional.empty();
     }
+    long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
+    Optional<FetchSession> ofFollower =
+        broker.isEmpty()
+            ? Optional.empty()
+            : followersLock.locked(
+                () -> openForFollower(fetched, usesTopicIds, size, broker.getAsInt()));
+    return ofFollower.or(
+        () -> consumersLock.locked(() -> openForConsumer(fetched, usesTopicIds, size)));
   }
 
-  private boolean evictToFit(long size, long nowMs) {
-    long maxBytes = heap.limitBytes();
-    if (size > maxBytes) {
-      return false;
+  private Optional<FetchSession> openForFollower(
+      List<FetchedPartition> fetched, boolean usesTopicIds, long size, int broker) {
+    long nowMs = nowMs();
+    evictions.add(ofBrokers.removeIdle(nowMs - EVICTION_MS));
+    if (!ofBrokers.fits(broker, size)) {
+      return Optional.empty();
     }
-    while (bytes + size > maxBytes) {
-      FetchSession oldest = sessions.values().iterator().next();
-      if (nowMs - oldest.lastUsedMs() <= EVICTION_MS) {
-        heap.recordRefusal();
-        return false;
-      }
-      forget(oldest);
-      evictions.increment();
-    }
-    if (sessions.size() < slots) {
-      return true;
-    }
-    Iterator<FetchSession> oldest = sessions.values().iterator();
-    if (!oldest.hasNext()) {
-      return false;
-    }
-    FetchSession victim = oldest.next();
-    if (nowMs - victim.lastUsedMs() <= EVICTION_MS) {
-      victim = smallestEvictableSession(size, nowMs);
-    }
-    if (victim != null) {
-      forget(victim);
-      evictions.increment();
-    }
-    return victim != null;
+    int id = newId(candidate -> isOfFollower(candidate) && !ofBrokers.contains(candidate));
+    FetchSession session = new FetchSession(id, usesTopicIds, nowMs, fetched);
+    openSessions.increment();
+    evictions.add(ofBrokers.addAndEvictOverlapping(broker, session, fetched));
+    return Optional.of(session);
   }
 
-  private @Nullable FetchSession smallestEvictableSession(long below, long nowMs) {
-    FetchSession smallest = null;
-    long size = below;
-    for (FetchSession session : sessions.values()) {
-      if (session.size() < size && nowMs - session.createdMs() > EVICTION_MS) {
-        smallest = session;
-        size = session.size();
-      }
+  private Optional<FetchSession> openForConsumer(
+      List<FetchedPartition> fetched, boolean usesTopicIds, long size) {
+    long nowMs = nowMs();
+    if (!ofConsumers.evictToFit(size, nowMs - EVICTION_MS)) {
+      return Optional.empty();
     }
-    return smallest;
+    int id = newId(candidate -> !isOfFollower(candidate) && ofConsumers.find(candidate) == null);
+    FetchSession session = new FetchSession(id, usesTopicIds, nowMs, fetched);
+    openSessions.increment();
+    ofConsumers.add(session);
+    return Optional.of(session);
   }
 
-  private int newId() {
+  private static boolean isOfFollower(int sessionId) {
+    return sessionId % 2 == 0;
+  }
+
+  private int newId(IntPredicate isUsable) {
     while (true) {
       int id = world.randomness().nextInt(Integer.MAX_VALUE - 1) + 1;
-      if (!sessions.containsKey(id) && !ofBrokers.contains(id)) {
+      if (isUsable.test(id)) {
         return id;
       }
     }
   }
 
   private @Nullable FetchSession use(int id) {
-    lock.lock();
+    FetchSession session = isOfFollower(id) ? useFollowerSession(id) : ofConsumers.find(id);
+    if (session != null) {
+      session.usedAt(nowMs());
+    }
+    return session;
+  }
+
+  private @Nullable FetchSession useFollowerSession(int id) {
+    followersLock.lock();
     try {
-      FetchSession session = ofBrokers.contains(id) ? ofBrokers.use(id) : sessions.get(id);
-      if (session != null) {
-        session.usedAt(nowMs());
-      }
-      return session;
+      return ofBrokers.use(id);
     } finally {
-      lock.unlock();
+      followersLock.unlock();
     }
   }
 
@@ -191,46 +163,22 @@ final class FetchSessions {
    * client then opens a new session or fetches without one.
    */
   private void updateAccountedSize(FetchSession session, long size) {
-    lock.lock();
-    try {
-      if (sessions.get(session.id()) == session && session.size() != size) {
-        long maxBytes = heap.limitBytes();
-        add(size - session.size());
-        session.setAccountedBytes(size);
-        if (bytes > maxBytes) {
-          forget(session);
-          evictions.increment();
-        }
-      } else if (session.size() != size) {
-        evictions.add(ofBrokers.resize(session, size));
-      }
-    } finally {
-      lock.unlock();
+    if (session.size() == size) {
+      return;
+    }
+    if (isOfFollower(session.id())) {
+      followersLock.runLocked(() -> evictions.add(ofBrokers.resize(session, size)));
+    } else {
+      consumersLock.runLocked(() -> ofConsumers.resize(session, size));
     }
   }
 
   private void remove(int id) {
-    lock.lock();
-    try {
-      FetchSession session = sessions.get(id);
-      if (session != null) {
-        forget(session);
-      }
-      ofBrokers.remove(id);
-    } finally {
-      lock.unlock();
+    if (isOfFollower(id)) {
+      followersLock.runLocked(() -> ofBrokers.remove(id));
+    } else {
+      consumersLock.runLocked(() -> ofConsumers.remove(id));
     }
-  }
-
-  private void forget(FetchSession session) {
-    sessions.remove(session.id());
-    add(-session.size());
-    close(session);
-  }
-
-  private void add(long moreBytes) {
-    bytes += moreBytes;
-    heap.set(bytes);
   }
 
   private void close(FetchSession session) {

@@ -22,8 +22,11 @@ public final class FetchSettings {
           .doc("The most bytes of records in one fetch response.");
   static final Setting<Integer> SESSION_SLOTS =
       DECLARE
-          .ofInt("max.incremental.fetch.session.cache.slots", 1000, atLeast(0))
-          .doc(LOW, "How many incremental fetch sessions are kept.");
+          .ofInt("max.incremental.fetch.session.cache.slots", Integer.MAX_VALUE, atLeast(0))
+          .doc(
+              LOW,
+              "How many fetch sessions of consumers are kept. By default only the heap share"
+                  + " fetch_sessions limits them; Kafka's default is 1000.");
   private static final Setting<String> REPLICA_SELECTOR =
       DECLARE
           .ofString(

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The fetch sessions of other brokers, one for each of their fetchers. A broker fetches a partition
- * only once, so a new session replaces those with which it shares one. Guarded by the lock of
- * {@link FetchSessions}.
+ * only once, so a new session replaces those with which it shares one. Guarded by the followers'
+ * lock of {@link FetchSessions}.
  */
 final class FollowerSessions {
   private record Entry(int broker, FetchSession session) {}

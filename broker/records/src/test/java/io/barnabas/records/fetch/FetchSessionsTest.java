@@ -63,15 +63,54 @@ class FetchSessionsTest {
     assertThat(open(LONGEST)).isPresent();
   }
 
+  private static FetchSessions withoutSlotLimit(SimulatedWorld world, long shareBytes) {
+    world.resizeHeap(Heaps.bytesFor(RecordsDeclarations.FETCH_SESSIONS, shareBytes));
+    return new FetchSessions(world, Integer.MAX_VALUE);
+  }
+
+  private static Optional<FetchSession> openSmall(FetchSessions cache) {
+    return cache.open(List.of(partition("t", 0)), false, OptionalInt.empty());
+  }
+
+  @Test
+  void theHeapShareDecidesHowManyConsumersHaveASession() {
+    long each = ConsumerSessions.SESSION_BYTES + FetchSession.bytesOf(partition("t", 0).key());
+    FetchSessions cache = withoutSlotLimit(world, 5_000 * each + each / 2);
+
+    assertThat(Stream.generate(() -> openSmall(cache)).limit(6_000).filter(Optional::isPresent))
+        .hasSize(5_000);
+  }
+
+  @Test
+  void idleSessionsDoNotPileUpAndUsedOnesStay() {
+    FetchSessions cache = withoutSlotLimit(world, 10_000_000);
+    List<FetchSession> all =
+        Stream.generate(() -> openSmall(cache).orElseThrow()).limit(3_000).toList();
+    List<FetchSession> used = all.subList(0, 500);
+    world.runFor(TimeUnit.SECONDS.toNanos(100));
+    assertThat(used).allMatch(session -> isOpen(cache, session, 1));
+    world.runFor(TimeUnit.SECONDS.toNanos(100));
+
+    assertThat(openSmall(cache)).isPresent();
+
+    assertThat(used).allMatch(session -> isOpen(cache, session, 2));
+    assertThat(world.counters().count("open-fetch-sessions").sum())
+        .isEqualTo(ConsumerSessions.MAX_WITH_IDLE_SESSIONS);
+  }
+
+  private static boolean isOpen(FetchSessions cache, FetchSession session, int epoch) {
+    FetchMetadata metadata = new FetchMetadata(session.id(), epoch);
+    return cache.context(new RequestedPartitions(metadata, false, Map.of(), List.of()))
+        instanceof FetchContext.Incremental;
+  }
+
   private FetchSession openForFollower(FetchedPartition... partitions) {
     return sessions.open(List.of(partitions), false, OptionalInt.of(2)).orElseThrow();
   }
 
   /** Uses the session, which must not have been used before. */
   private boolean isOpen(FetchSession session) {
-    FetchMetadata metadata = new FetchMetadata(session.id(), 1);
-    return sessions.context(new RequestedPartitions(metadata, false, Map.of(), List.of()))
-        instanceof FetchContext.Incremental;
+    return isOpen(sessions, session, 1);
   }
 
   @Test
