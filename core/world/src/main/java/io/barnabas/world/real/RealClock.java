@@ -2,11 +2,9 @@ package io.barnabas.world.real;
 
 import io.barnabas.world.Clock;
 import java.lang.Thread.UncaughtExceptionHandler;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The machine's clocks, and timers on one daemon thread, which ends after a while without timers.
@@ -14,16 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class RealClock implements Clock {
   private static final long IDLE_SECONDS = 60;
 
-  /**
-   * The interval of a short dummy timer that is kept pending while long timers are being set. A new
-   * timer wakes the timer thread only if it is due before all others. Each request sets a long
-   * timer and nearly always cancels it, so without the dummy each request would wake the thread.
-   */
-  private static final long DUMMY_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   private final UncaughtExceptionHandler uncaught;
   private final ScheduledThreadPoolExecutor timers;
-  private final AtomicBoolean isDummyTimerPending = new AtomicBoolean();
+  private final LongTimers longTimers;
 
   RealClock(UncaughtExceptionHandler uncaught) {
     this.uncaught = uncaught;
@@ -33,6 +24,7 @@ final class RealClock implements Clock {
     timers.setRemoveOnCancelPolicy(true);
     timers.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timers.allowCoreThreadTimeOut(true);
+    longTimers = new LongTimers(this::enqueue, Runtime.getRuntime().availableProcessors());
   }
 
   @Override
@@ -47,13 +39,12 @@ final class RealClock implements Clock {
 
   @Override
   public Timer schedule(long delayNanos, Runnable action) {
-    if (delayNanos > DUMMY_TIMER_NANOS
-        && !isDummyTimerPending.get()
-        && isDummyTimerPending.compareAndSet(false, true)) {
-      Future<?> _ =
-          timers.schedule(
-              () -> isDummyTimerPending.set(false), DUMMY_TIMER_NANOS, TimeUnit.NANOSECONDS);
-    }
+    return delayNanos >= LongTimers.MIN_DELAY_NANOS
+        ? longTimers.schedule(delayNanos, action)
+        : enqueue(delayNanos, action);
+  }
+
+  private Timer enqueue(long delayNanos, Runnable action) {
     ScheduledFuture<?> timer = timers.schedule(() -> run(action), delayNanos, TimeUnit.NANOSECONDS);
     return () -> timer.cancel(false);
   }
