@@ -8,7 +8,8 @@ import java.util.List;
 
 /** What a connection's pieces need around them, with nobody at the other end. */
 final class Wire {
-  final ResponseWriter writer = new ResponseWriter(new Sink(), new SlabPool(/* processors= */ 2));
+  final ResponseWriter writer =
+      new ResponseWriter(new Sink(), new SlabPool(/* maxQueuedRequestBytes= */ 16 << 20));
   final ResponseQueue queue;
   final Session session;
 

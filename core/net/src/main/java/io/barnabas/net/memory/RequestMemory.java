@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unauthenticated clients get at most another quarter of a lane: its {@link
  * UnauthenticatedShare}.
+ *
+ * <p>While no request waits, memory is taken and returned without a lock.
  */
 public final class RequestMemory {
   /**
@@ -47,6 +50,13 @@ public final class RequestMemory {
   private final List<UnauthenticatedShare> unauthenticatedShares;
   private volatile int waiting;
 
+  /** The memory that a lane has granted, and the part of it that is in resident buffers. */
+  private record Usage(long bytes, long residentBytes) {
+    Usage plus(long moreBytes, long moreResidentBytes) {
+      return new Usage(bytes + moreBytes, residentBytes + moreResidentBytes);
+    }
+  }
+
   static final class Lane {
     /**
      * The buffer sizes in bytes through which a request of this lane grows. The last is the lane's
@@ -57,8 +67,7 @@ public final class RequestMemory {
     private final long limitBytes;
     private final long maxResidentBytes;
     private final Queue<Object>[] waiters;
-    private long usedBytes;
-    private long residentBytes;
+    private final AtomicReference<Usage> usage = new AtomicReference<>(new Usage(0, 0));
 
     @SuppressWarnings({"unchecked", "rawtypes"})
     Lane(long limitBytes, int... steps) {
@@ -78,11 +87,31 @@ public final class RequestMemory {
       return step;
     }
 
-    private boolean fits(int step, int capacity) {
-      if (step == steps.length - 1) {
-        return usedBytes + capacity <= limitBytes;
+    /**
+     * Adds to the lane's usage if its limits allow that, and returns whether they did.
+     *
+     * @param capacity the size of a new buffer, or 0 if a granted one becomes resident
+     * @param residentBytes how much the resident buffers grow
+     */
+    private boolean tryReserve(int capacity, int residentBytes) {
+      while (true) {
+        Usage now = usage.get();
+        if (now.residentBytes + residentBytes > maxResidentBytes
+            || (capacity > 0 && !fits(now, capacity))) {
+          return false;
+        }
+        if (usage.compareAndSet(now, now.plus(capacity, residentBytes))) {
+          return true;
+        }
       }
-      long needed = usedBytes - residentBytes + capacity + maxResidentBytes;
+    }
+
+    private boolean fits(Usage now, int capacity) {
+      int step = sizeIndexOf(capacity);
+      if (step == steps.length - 1) {
+        return now.bytes + capacity <= limitBytes;
+      }
+      long needed = now.bytes - now.residentBytes + capacity + maxResidentBytes;
       for (int larger = step + 1; larger < steps.length; larger++) {
         needed += steps[larger];
       }
@@ -98,7 +127,7 @@ public final class RequestMemory {
     }
 
     private boolean staysHalfFreeWith(int capacity) {
-      return waiters[steps.length - 1].isEmpty() && usedBytes + capacity <= limitBytes / 2;
+      return usage.get().bytes + capacity <= limitBytes / 2;
     }
   }
 
@@ -152,17 +181,20 @@ public final class RequestMemory {
       throws ClosedChannelException, NoMemoryException {
     int whole = SlabPool.capacityFor(total);
     Lane lane = laneOf(whole);
+    int wanted = filled < LARGE_BYTES ? Math.min(whole, LARGE_BYTES) : whole;
+    if (waiting == 0 && lane.staysHalfFreeWith(wanted) && lane.tryReserve(wanted, 0)) {
+      return allocateReservedSlab(lane, wanted, false);
+    }
     int capacity;
     monitor.lock();
     try {
-      int wanted = filled < LARGE_BYTES ? Math.min(whole, LARGE_BYTES) : whole;
-      capacity =
-          lane.staysHalfFreeWith(wanted) ? wanted : Math.min(whole, nextBufferSize(lane, filled));
-      int step = lane.sizeIndexOf(capacity);
-      if (!lane.waiters[step].isEmpty() || !lane.fits(step, capacity)) {
-        awaitTurn(lane, step, capacity, givenUp);
+      boolean isAmple =
+          lane.waiters[lane.steps.length - 1].isEmpty() && lane.staysHalfFreeWith(wanted);
+      capacity = isAmple ? wanted : Math.min(whole, nextBufferSize(lane, filled));
+      Queue<Object> waiters = lane.waiters[lane.sizeIndexOf(capacity)];
+      if (!waiters.isEmpty() || !lane.tryReserve(capacity, 0)) {
+        reserveInTurn(lane, waiters, capacity, givenUp);
       }
-      lane.usedBytes += capacity;
     } finally {
       monitor.unlock();
     }
@@ -214,14 +246,14 @@ public final class RequestMemory {
   }
 
   @SuppressWarnings("ReferenceEquality") // Tickets are compared by identity.
-  private void awaitTurn(Lane lane, int step, int capacity, BooleanSupplier givenUp)
+  private void reserveInTurn(
+      Lane lane, Queue<Object> waiters, int capacity, BooleanSupplier givenUp)
       throws ClosedChannelException {
     Object ticket = new Object();
-    Queue<Object> waiters = lane.waiters[step];
     waiters.add(ticket);
     addWaiting(1);
     try {
-      while (waiters.peek() != ticket || !lane.fits(step, capacity)) {
+      while (waiters.peek() != ticket || !lane.tryReserve(capacity, 0)) {
         if (givenUp.getAsBoolean()) {
           throw new ClosedChannelException();
         }
@@ -255,18 +287,10 @@ public final class RequestMemory {
   }
 
   private void releaseReservation(Lane lane, int capacity, boolean resident) {
-    monitor.lock();
-    try {
-      lane.usedBytes -= capacity;
-      if (resident) {
-        lane.residentBytes -= capacity;
-      }
-      if (waiting > 0) {
-        monitor.signalAll();
-      }
-    } finally {
-      monitor.unlock();
-    }
+    lane.usage.updateAndGet(now -> now.plus(-capacity, resident ? -capacity : 0));
+    // A request counts itself as waiting before it checks the usage, so it either sees this release
+    // or is woken.
+    wakeWaiters();
   }
 
   /**
@@ -276,17 +300,8 @@ public final class RequestMemory {
    */
   public void makeResidentIfSpace(Slab slab) {
     Lane lane = slab.lane();
-    if (lane == null) {
-      return;
-    }
-    monitor.lock();
-    try {
-      if (!slab.isResident() && hasSpaceForResident(lane, slab.capacity())) {
-        lane.residentBytes += slab.capacity();
-        slab.chargeTo(lane, true);
-      }
-    } finally {
-      monitor.unlock();
+    if (lane != null && !slab.isResident() && waiting == 0 && lane.tryReserve(0, slab.capacity())) {
+      slab.chargeTo(lane, true);
     }
   }
 
@@ -298,22 +313,9 @@ public final class RequestMemory {
   public @Nullable Slab tryAcquireResidentSlab(int bytes) throws NoMemoryException {
     int capacity = SlabPool.capacityFor(bytes);
     Lane lane = laneOf(capacity);
-    monitor.lock();
-    try {
-      if (!hasSpaceForResident(lane, capacity)
-          || !lane.fits(lane.sizeIndexOf(capacity), capacity)) {
-        return null;
-      }
-      lane.usedBytes += capacity;
-      lane.residentBytes += capacity;
-    } finally {
-      monitor.unlock();
-    }
-    return allocateReservedSlab(lane, capacity, true);
-  }
-
-  private boolean hasSpaceForResident(Lane lane, int capacity) {
-    return waiting == 0 && lane.residentBytes + capacity <= lane.maxResidentBytes;
+    return waiting == 0 && lane.tryReserve(capacity, capacity)
+        ? allocateReservedSlab(lane, capacity, true)
+        : null;
   }
 
   /** Returns whether any request is currently waiting for a receive buffer. */

@@ -18,7 +18,7 @@ public final class Slab {
    */
   private RequestMemory.@Nullable Lane lane;
 
-  /** Whether the holder may keep the slab between requests. {@link RequestMemory} guards it. */
+  /** Whether the holder may keep the slab between requests. Only the holder accesses it. */
   private boolean resident;
 
   Slab(int capacity) {

@@ -1,18 +1,21 @@
 package io.barnabas.net.memory;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool of off-heap buffers (slabs) in a few sizes. It keeps some unused buffers for reuse; larger
- * sizes are allocated and freed each time. It does not bound the buffers in use; {@link
- * RequestMemory} does. Thread-safe.
+ * A pool of off-heap buffers (slabs) in a few sizes; larger sizes are allocated and freed each
+ * time. Freeing a buffer briefly stops all threads, so returned buffers are kept as spares until
+ * {@link #freeUnneededSpares} finds that the load no longer uses them. The pool does not bound the
+ * buffers of requests; {@link RequestMemory} does. Thread-safe and lock-free.
  */
 public final class SlabPool {
   private static final int[] CAPACITIES = {
@@ -21,28 +24,70 @@ public final class SlabPool {
 
   private static final int GRANULE = 64 * 1024;
 
-  /**
-   * The bytes of unused buffers that the pool keeps for each processor. Freeing a buffer briefly
-   * stops all threads, so there are spares for all threads that can run at once.
-   */
-  private static final long SPARE_BYTES_PER_PROCESSOR = 2L << 20;
+  /** The spares may take this part of the memory for requests. */
+  private static final int SPARE_DIVISOR = 4;
 
-  private static final int MIN_PROCESSORS = 2;
-  private static final int MAX_PROCESSORS = 16;
+  private static final long MIN_SPARE_LIMIT_BYTES = 4L << 20;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final List<Deque<Slab>> spare = new ArrayList<>();
-  private final long maxSpareBytes;
-  private long spareBytes;
-  private long usedBytes;
-  private boolean closed;
+  /** The optional buffers may take this part of the memory for requests. */
+  private static final int OPTIONAL_DIVISOR = 8;
 
-  public SlabPool(int processors) {
-    maxSpareBytes =
-        SPARE_BYTES_PER_PROCESSOR * Math.clamp(processors, MIN_PROCESSORS, MAX_PROCESSORS);
-    for (int i = 0; i < CAPACITIES.length; i++) {
-      spare.add(new ArrayDeque<>());
+  /** The spare slabs of one capacity, with the most recently returned one last. */
+  private static final class Spares {
+    final int capacity;
+    final Deque<Slab> slabs = new ConcurrentLinkedDeque<>();
+    final AtomicInteger count = new AtomicInteger();
+
+    /** The lowest count since the last {@link #freeUnneededSpares}. */
+    final AtomicInteger unneeded = new AtomicInteger();
+
+    Spares(int capacity) {
+      this.capacity = capacity;
     }
+
+    long bytes() {
+      return (long) count.get() * capacity;
+    }
+
+    void add(Slab slab) {
+      slabs.addLast(slab);
+      count.incrementAndGet();
+    }
+
+    @Nullable Slab takeNewest() {
+      Slab slab = slabs.pollLast();
+      int left = slab == null ? 0 : count.decrementAndGet();
+      if (left < unneeded.get()) {
+        unneeded.accumulateAndGet(left, Math::min);
+      }
+      return slab;
+    }
+
+    /** Frees the slab that has been unused longest. Returns false if there is none. */
+    boolean freeOldest() {
+      Slab slab = slabs.pollFirst();
+      if (slab != null) {
+        count.decrementAndGet();
+        slab.free();
+      }
+      return slab != null;
+    }
+  }
+
+  private final List<Spares> spares = Arrays.stream(CAPACITIES).mapToObj(Spares::new).toList();
+  private final long maxSpareBytes;
+  private final AtomicLong freeOptionalBytes;
+  private final LongAdder usedBytes = new LongAdder();
+  private volatile boolean closed;
+
+  /**
+   * Creates an empty pool.
+   *
+   * @param maxQueuedRequestBytes the memory for requests, by which the pool's own limits are sized
+   */
+  public SlabPool(long maxQueuedRequestBytes) {
+    maxSpareBytes = Math.max(MIN_SPARE_LIMIT_BYTES, maxQueuedRequestBytes / SPARE_DIVISOR);
+    freeOptionalBytes = new AtomicLong(maxQueuedRequestBytes / OPTIONAL_DIVISOR);
   }
 
   /** The capacity of the slab that {@link #acquire} returns for this many bytes. */
@@ -68,42 +113,50 @@ public final class SlabPool {
    * @throws NoMemoryException if the JVM cannot allocate more memory outside the heap
    */
   public Slab acquire(int bytes) throws NoMemoryException {
-    int capacity = capacityFor(bytes);
-    Slab found = takeSpare(bytes, capacity);
-    if (found != null) {
-      found.bytes().clear();
-      return found;
-    }
-    try {
-      return new Slab(capacity);
-    } catch (OutOfMemoryError e) {
-      addUsed(-capacity);
-      throw new NoMemoryException(capacity, e);
-    }
-  }
-
-  private @Nullable Slab takeSpare(int bytes, int capacity) {
     int index = indexOf(bytes);
-    lock.lock();
-    try {
-      usedBytes += capacity;
-      Slab found = index < CAPACITIES.length ? spare.get(index).pollLast() : null;
-      if (found != null) {
-        spareBytes -= capacity;
+    Slab spare = index < CAPACITIES.length ? spares.get(index).takeNewest() : null;
+    Slab slab = spare == null ? allocate(capacityFor(bytes)) : spare;
+    slab.bytes().clear();
+    usedBytes.add(slab.capacity());
+    return slab;
+  }
+
+  private Slab allocate(int capacity) throws NoMemoryException {
+    while (true) {
+      try {
+        return new Slab(capacity);
+      } catch (OutOfMemoryError e) {
+        if (!freeAllSpares()) {
+          throw new NoMemoryException(capacity, e);
+        }
       }
-      return found;
-    } finally {
-      lock.unlock();
     }
   }
 
-  private void addUsed(long bytes) {
-    lock.lock();
+  /**
+   * Returns a buffer that only makes its user faster, or null if such buffers have reached their
+   * limit. Clients that do not read their responses can therefore hold only a bounded number. The
+   * caller returns it with {@link #releaseOptional}.
+   */
+  public @Nullable Slab tryAcquireOptional(int bytes) throws NoMemoryException {
+    int capacity = capacityFor(bytes);
+    Slab slab = null;
     try {
-      usedBytes += bytes;
+      if (freeOptionalBytes.addAndGet(-capacity) >= 0) {
+        slab = acquire(capacity);
+      }
+      return slab;
     } finally {
-      lock.unlock();
+      if (slab == null) {
+        freeOptionalBytes.addAndGet(capacity);
+      }
     }
+  }
+
+  /** Returns a buffer of {@link #tryAcquireOptional} to the pool. */
+  public void releaseOptional(Slab slab) {
+    freeOptionalBytes.addAndGet(slab.capacity());
+    release(slab);
   }
 
   /**
@@ -111,63 +164,53 @@ public final class SlabPool {
    * any more.
    */
   public void release(Slab slab) {
-    int capacity = slab.capacity();
-    int index = indexOf(capacity);
-    List<Slab> surplus;
-    lock.lock();
-    try {
-      usedBytes -= capacity;
-      surplus =
-          closed || index == CAPACITIES.length ? List.of(slab) : addSpareAndEvict(slab, index);
-    } finally {
-      lock.unlock();
+    usedBytes.add(-slab.capacity());
+    int index = indexOf(slab.capacity());
+    if (index == CAPACITIES.length) {
+      slab.free();
+      return;
     }
-    surplus.forEach(Slab::free);
+    spares.get(index).add(slab);
+    // The size with the most spare bytes gives way, so that leftovers of an earlier load cannot
+    // crowd out other sizes.
+    while (spareBytes() > (closed ? 0 : maxSpareBytes)
+        && Collections.max(spares, Comparator.comparingLong(Spares::bytes)).freeOldest()) {}
   }
 
-  /**
-   * Adds a buffer to the spares, and returns the spares that must be freed to stay within the
-   * limit. They are taken from the size with the most spare bytes, so that leftovers of an earlier
-   * load cannot crowd out other sizes.
-   */
-  private List<Slab> addSpareAndEvict(Slab slab, int index) {
-    spare.get(index).addLast(slab);
-    spareBytes += slab.capacity();
-    List<Slab> surplus = new ArrayList<>(0);
-    while (spareBytes > maxSpareBytes) {
-      Slab oldest =
-          Collections.max(spare, Comparator.comparingLong(SlabPool::bytesOf)).removeFirst();
-      spareBytes -= oldest.capacity();
-      surplus.add(oldest);
+  long spareBytes() {
+    long bytes = 0;
+    for (int i = 0; i < spares.size(); i++) {
+      bytes += spares.get(i).bytes();
     }
-    return surplus;
+    return bytes;
   }
 
-  private static long bytesOf(Deque<Slab> slabs) {
-    return slabs.isEmpty() ? 0 : (long) slabs.size() * slabs.getFirst().capacity();
+  /** Frees the spares that were not needed since the last call. For one thread at a time. */
+  public void freeUnneededSpares() {
+    for (Spares ofSize : spares) {
+      for (int left = ofSize.unneeded.get(); left > 0 && ofSize.freeOldest(); left--) {}
+      ofSize.unneeded.set(ofSize.count.get());
+    }
+  }
+
+  /** Frees all spares, and returns whether there were any. */
+  private boolean freeAllSpares() {
+    boolean any = false;
+    for (Spares ofSize : spares) {
+      while (ofSize.freeOldest()) {
+        any = true;
+      }
+    }
+    return any;
   }
 
   public long usedBytes() {
-    lock.lock();
-    try {
-      return usedBytes;
-    } finally {
-      lock.unlock();
-    }
+    return usedBytes.sum();
   }
 
   /** Frees the unused slabs. Slabs that come back later are freed at once. */
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      for (Deque<Slab> slabs : spare) {
-        slabs.forEach(Slab::free);
-        slabs.clear();
-      }
-      spareBytes = 0;
-    } finally {
-      lock.unlock();
-    }
+    closed = true;
+    var _ = freeAllSpares();
   }
 }

@@ -62,6 +62,9 @@ public final class ClientServer implements Closeable {
 
   private static final long MAX_SWEEP_NANOS = 1_000 * MILLISECOND_NANOS;
 
+  /** A spare buffer is freed if it was not needed between this many sweeps. */
+  private static final int SWEEPS_PER_SPARE_CHECK = 10;
+
   private final World world;
   private final BoundListeners listeners;
   private final Map<BoundListeners.Bound, ListenerApis> serving = new LinkedHashMap<>();
@@ -98,7 +101,7 @@ public final class ClientServer implements Closeable {
     throttle =
         new ConnectionThrottle(
             world, slots.interNodeListener(), listeners.controllerListenerNames());
-    pool = new SlabPool(world.threads().processors());
+    pool = new SlabPool(limits.maxQueuedRequestBytes());
     monitor = world.threads().newMonitor();
     shared =
         new ServerResources(
@@ -401,7 +404,10 @@ public final class ClientServer implements Closeable {
   private void runTimeoutChecks() {
     long idleNanos = saturatedNanos(shared.limits().maxIdleMs());
     long periodNanos = Math.clamp(idleNanos / 4, MILLISECOND_NANOS, MAX_SWEEP_NANOS);
-    while (awaitNextSweep(world.clock().nanoTime() + periodNanos)) {
+    for (long sweeps = 1; awaitNextSweep(world.clock().nanoTime() + periodNanos); sweeps++) {
+      if (sweeps % SWEEPS_PER_SPARE_CHECK == 0) {
+        pool.freeUnneededSpares();
+      }
       boolean memoryScarce = shared.memory().hasWaitingRequests();
       boolean placesScarce = shared.memory().hasWaitingUnauthenticatedRequests();
       for (ConnectionTimeouts watch : connectionTimeouts()) {

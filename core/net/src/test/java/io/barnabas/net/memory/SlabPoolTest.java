@@ -13,18 +13,37 @@ class SlabPoolTest {
   private static final int QUARTER_MIB = 256 << 10;
 
   @ParameterizedTest
-  @CsvSource({"1, 4", "8, 16", "64, 32"})
-  void aLargerMachineKeepsMore(int processors, int keptMiB) throws NoMemoryException {
-    SlabPool pool = new SlabPool(processors);
-    List<Slab> first = use(pool, 130, QUARTER_MIB);
+  @CsvSource({"1, 4", "64, 16", "256, 32"})
+  void theMemoryForRequestsLimitsTheSpares(long queuedMiB, int keptMiB) throws NoMemoryException {
+    SlabPool pool = new SlabPool(queuedMiB << 20);
+    List<Slab> first = use(pool, 128, QUARTER_MIB);
 
-    assertThat(use(pool, 130, QUARTER_MIB)).filteredOn(first::contains).hasSize(4 * keptMiB);
+    assertThat(use(pool, 128, QUARTER_MIB)).filteredOn(first::contains).hasSize(4 * keptMiB);
     pool.close();
+    assertThat(pool.spareBytes()).isZero();
+  }
+
+  @Test
+  void theSparesFollowTheDemand() throws NoMemoryException {
+    SlabPool pool = new SlabPool(/* maxQueuedRequestBytes= */ 256 << 20);
+    List<Slab> first = use(pool, 50, 600_000);
+    for (int i = 0; i < 3; i++) {
+      pool.freeUnneededSpares();
+      assertThat(use(pool, 50, 600_000)).hasSameElementsAs(first);
+    }
+
+    pool.freeUnneededSpares();
+    var _ = use(pool, 3, 600_000);
+    pool.freeUnneededSpares();
+    assertThat(pool.spareBytes()).isEqualTo(3L * RequestMemory.LARGE_BYTES);
+
+    pool.freeUnneededSpares();
+    assertThat(pool.spareBytes()).isZero();
   }
 
   @Test
   void sparesOfOneSizeMakeWayForAnother() throws NoMemoryException {
-    SlabPool pool = new SlabPool(/* processors= */ 2);
+    SlabPool pool = new SlabPool(/* maxQueuedRequestBytes= */ 16 << 20);
     var _ = use(pool, 16, QUARTER_MIB);
     List<Slab> small = use(pool, 8, 16 << 10);
 

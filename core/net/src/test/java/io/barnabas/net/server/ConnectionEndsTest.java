@@ -44,7 +44,7 @@ class ConnectionEndsTest {
 
   private final Queue<Throwable> defects = new ConcurrentLinkedQueue<>();
   private final RealWorld world = RealWorld.create((thread, failure) -> defects.add(failure));
-  private final SlabPool pool = new SlabPool(/* processors= */ 2);
+  private final SlabPool pool = new SlabPool(/* maxQueuedRequestBytes= */ 16 << 20);
   private final ConnectionLimits limits = new ConnectionLimits(9, 3 * MIB, 3 * MIB, 600_000);
   private final RequestMemory memory = new RequestMemory(world, pool, limits);
   private final CompletableFuture<ClientConnection> gone = new CompletableFuture<>();

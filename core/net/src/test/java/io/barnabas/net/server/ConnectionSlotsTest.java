@@ -39,7 +39,7 @@ class ConnectionSlotsTest {
     heap = world.heap().of(NetworkDeclarations.CONNECTIONS);
     slots = new ConnectionSlots(world, 1_000, ConnectionSlots.SPARE, Optional.empty());
     ConnectionLimits limits = new ConnectionLimits(1_000, 1 << 20, 1 << 20, 600_000);
-    SlabPool pool = new SlabPool(/* processors= */ 2);
+    SlabPool pool = new SlabPool(/* maxQueuedRequestBytes= */ 16 << 20);
     shared =
         new ServerResources(
             world,

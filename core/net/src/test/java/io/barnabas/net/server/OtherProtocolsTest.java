@@ -21,7 +21,7 @@ class OtherProtocolsTest {
     FrameReader frames =
         new FrameReader(
             new ScriptedConnection(ByteBuffer.wrap(sent)),
-            new RequestMemory(world, new SlabPool(/* processors= */ 2), limits),
+            new RequestMemory(world, new SlabPool(/* maxQueuedRequestBytes= */ 16 << 20), limits),
             1 << 20,
             () -> {},
             () -> false);

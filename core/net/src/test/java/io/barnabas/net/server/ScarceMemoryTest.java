@@ -52,7 +52,7 @@ class ScarceMemoryTest {
   void theMemoryLimitHoldsAndAllRequestsGetTheirTurn() {
     for (long seed : Seeds.atLeast(100)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
-      SlabPool pool = new SlabPool(/* processors= */ 2);
+      SlabPool pool = new SlabPool(/* maxQueuedRequestBytes= */ 16 << 20);
       RequestMemory memory = new RequestMemory(world, pool, LIMITS);
       Random random = new Random(seed);
       long[] most = new long[1];
@@ -113,7 +113,8 @@ class ScarceMemoryTest {
   @Test
   void aCancelledWaiterLetsTheNextOneProceed() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    RequestMemory memory = new RequestMemory(world, new SlabPool(/* processors= */ 2), LIMITS);
+    RequestMemory memory =
+        new RequestMemory(world, new SlabPool(/* maxQueuedRequestBytes= */ 16 << 20), LIMITS);
     world.run(() -> {
       int filled = RequestMemory.LARGE_BYTES;
       Slab all = memory.acquireSlab(filled, MAX_REQUEST_BYTES, ScarceMemoryTest::never);
