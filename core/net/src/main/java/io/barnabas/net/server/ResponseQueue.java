@@ -60,6 +60,13 @@ final class ResponseQueue {
   private long waitingBytes;
   private boolean writerStarted;
   private boolean isWriterIdle;
+
+  /**
+   * Whether the reading thread waits for the queue to empty. The idle writing thread waits on the
+   * same monitor, and a signal that the reading thread does not need would wake it for nothing.
+   */
+  private boolean isEmptyAwaited;
+
   private boolean draining;
   private volatile boolean ended;
 
@@ -422,10 +429,12 @@ final class ResponseQueue {
   void awaitEmpty() {
     monitor.lock();
     try {
+      isEmptyAwaited = true;
       while (!queue.isEmpty() && !ended) {
         monitor.await();
       }
     } finally {
+      isEmptyAwaited = false;
       monitor.unlock();
     }
   }
@@ -491,7 +500,7 @@ final class ResponseQueue {
         waitingBytes -= queue.remove().waitingBytes();
       }
       drained = draining && queue.isEmpty();
-      if (full || queue.isEmpty() || (isWriterIdle && isHeadDone())) {
+      if (full || (isEmptyAwaited && queue.isEmpty()) || (isWriterIdle && isHeadDone())) {
         monitor.signalAll();
       }
     } finally {
