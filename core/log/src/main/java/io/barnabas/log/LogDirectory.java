@@ -760,6 +760,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   private void closeIdleFilesAndFreeSpace() throws IOException {
     services.openFiles().closeIdle();
+    services.tailCache().freeIdle();
     refreshFolderLists();
     List<PartitionLog> trimmed =
         logs.all().stream()

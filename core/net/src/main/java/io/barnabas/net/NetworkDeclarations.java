@@ -13,6 +13,11 @@ public final class NetworkDeclarations {
               "Further clients can neither produce nor consume. 200 places remain for nodes and"
                   + " administrators.");
 
+  public static final HeapShare TLS_BUFFERS =
+      HeapShare.named("tls_buffers", "buffers of TLS connections that are moving large messages")
+          .percentOfHeap(0, 2)
+          .degradesAtLimit("Further connections move 16 KiB with each system call.");
+
   public static final HeapShare PARTITION_REQUESTS =
       HeapShare.named("partition_requests", "requests over 64 KiB that may wait for a disk")
           .percentOfHeap(2, 8)

@@ -36,6 +36,14 @@ public interface Connection extends Closeable {
   void write(DiskFile file, long position, long count) throws IOException;
 
   /**
+   * Returns whether {@link #write(DiskFile, long, long)} can send a file without a copy. If not, a
+   * caller saves system calls by gathering files and other bytes in one buffer.
+   */
+  default boolean supportsZeroCopy() {
+    return true;
+  }
+
+  /**
    * Closes both directions. Safe to repeat. A thread that reads or writes gets a {@code
    * ClosedChannelException}; a reading thread may get -1 instead.
    */

@@ -41,6 +41,11 @@ public abstract class ForwardingConnection implements Connection {
   }
 
   @Override
+  public boolean supportsZeroCopy() {
+    return stream.supportsZeroCopy();
+  }
+
+  @Override
   public void close() {
     stream.close();
   }

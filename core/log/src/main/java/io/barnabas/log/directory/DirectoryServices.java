@@ -9,6 +9,7 @@ import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.Journal;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.OpenFiles;
+import io.barnabas.log.segment.TailCache;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.World;
@@ -33,6 +34,7 @@ public final class DirectoryServices {
   private final OpenFiles openFiles = new OpenFiles();
   private final HeapBudgets heap;
   private final ColdReads coldReads;
+  private final TailCache tailCache;
   private final Flusher flusher;
   private final Flusher backgroundFlusher;
   private final Journal journal;
@@ -69,6 +71,7 @@ public final class DirectoryServices {
     setAsideFolders = new DamagedFolders(world, disk.unwatched(), directory.path(), reserve);
     heap = HeapBudgets.of(world.heap(), options.heap());
     coldReads = new ColdReads(world);
+    tailCache = new TailCache(world);
     flusher = Flusher.forAcknowledgements(world);
     backgroundFlusher = Flusher.inBackground(world);
     this.journal = journal;
@@ -120,6 +123,10 @@ public final class DirectoryServices {
 
   public ColdReads coldReads() {
     return coldReads;
+  }
+
+  public TailCache tailCache() {
+    return tailCache;
   }
 
   public Flusher flusher() {
@@ -270,5 +277,6 @@ public final class DirectoryServices {
     backgroundFlusher.stop();
     flusher.stop();
     coldReads.stop();
+    tailCache.close();
   }
 }

@@ -4,12 +4,15 @@ import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.directory.ColdReads;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.segment.FoundBatches;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.segment.Segment;
+import io.barnabas.log.segment.SegmentTail;
 import io.barnabas.world.FileRegion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
@@ -205,12 +208,17 @@ public final class LogReads {
               .formatted(fromOffset, log.id, now.startOffset(), now.endOffset()));
     }
     long upTo = Math.min(upToOffsetExclusive, now.endOffset());
-    if (fromOffset >= upTo) {
-      return LogSlice.EMPTY;
+    LogSlice found = LogSlice.EMPTY;
+    if (fromOffset < upTo) {
+      found =
+          maxBytes > 0 || atLeastOneBatch
+              ? collectRegions(now, fromOffset, upTo, maxBytes, atLeastOneBatch)
+              : LogSlice.NO_ROOM;
     }
-    return maxBytes > 0 || atLeastOneBatch
-        ? collectRegions(now, fromOffset, upTo, maxBytes, atLeastOneBatch)
-        : LogSlice.NO_ROOM;
+    if (!found.isCut()) {
+      now.active().markTailed(log.directory.tailCache());
+    }
+    return found;
   }
 
   /**
@@ -222,7 +230,12 @@ public final class LogReads {
     if (fromOffset < now.startOffset() || fromOffset >= now.endOffset()) {
       return true;
     }
-    Segment segment = now.segments().get(now.indexOf(fromOffset));
+    int index = now.indexOf(fromOffset);
+    Segment segment = now.segments().get(index);
+    SegmentTail tail = segment.tail();
+    if (tail != null && tail.contains(fromOffset, now.bytesOf(index))) {
+      return true;
+    }
     int from = segment.positionAtOrBefore(fromOffset);
     if (!segment.retain()) {
       return true;
@@ -252,14 +265,15 @@ public final class LogReads {
           break;
         }
         held.add(segment);
-        Found found = findInSegment(now, i, from, upTo, room, atLeastOne && regions.isEmpty());
-        if (found.region.length() == 0) {
+        FoundBatches found =
+            findInSegment(now, i, from, upTo, room, atLeastOne && regions.isEmpty());
+        if (found.region().length() == 0) {
           held.removeLast().release();
         } else {
-          regions.add(found.region);
-          room -= found.region.length();
+          regions.add(found.region());
+          room -= found.region().length();
         }
-        cut = found.cut;
+        cut = found.cut();
       }
       LogSlice found = new LogSlice(regions, held, cut);
       isFound = true;
@@ -284,13 +298,22 @@ public final class LogReads {
     return known >= 0 ? last.baseOffset + known : now.endOffsetOf(now.indexOf(last.baseOffset));
   }
 
-  /**
-   * The batches that a read has found in one segment, possibly none. {@code cut} is true if more
-   * batches did not fit into the byte limit.
-   */
-  private record Found(FileRegion region, boolean cut) {}
+  private FoundBatches findInSegment(
+      LogState now, int index, long from, long upTo, int maxBytes, boolean atLeastOne)
+      throws IOException {
+    Segment segment = now.segments().get(index);
+    SegmentTail tail = segment.tail();
+    Optional<FoundBatches> cached =
+        tail == null
+            ? Optional.empty()
+            : tail.find(
+                segment.file.unwatched(), from, upTo, now.bytesOf(index), maxBytes, atLeastOne);
+    return cached.isPresent()
+        ? cached.get()
+        : findInFile(now, index, from, upTo, maxBytes, atLeastOne);
+  }
 
-  private Found findInSegment(
+  private FoundBatches findInFile(
       LogState now, int index, long from, long upTo, int maxBytes, boolean atLeastOne)
       throws IOException {
     Segment segment = now.segments().get(index);
@@ -299,7 +322,7 @@ public final class LogReads {
     if (first == null || first.baseOffset() >= upTo) {
       int looked = first == null ? end : first.position() + first.size();
       verification.verifyBeforeFirstRead(segment, from, looked, end);
-      return new Found(new FileRegion(segment.file.unwatched(), 0, 0), false);
+      return new FoundBatches(new FileRegion(segment.file.unwatched(), 0, 0), false);
     }
     int start = first.position();
     int all = end;
@@ -315,6 +338,7 @@ public final class LogReads {
       stop = firstEnd;
     }
     verification.verifyBeforeFirstRead(segment, from, Math.max(stop, firstEnd), all);
-    return new Found(new FileRegion(segment.file.unwatched(), start, stop - start), stop < end);
+    return new FoundBatches(
+        new FileRegion(segment.file.unwatched(), start, stop - start), stop < end);
   }
 }

@@ -97,6 +97,7 @@ public final class LogSegments {
     LogState old = state;
     Segment next = Segment.create(log.disk, log.folder, old.endOffset(), nowMs);
     old.active().completeTimeIndex();
+    old.active().dropTail();
     LogHeap.dropExcessSnapshots(unsealed, producers.heapBytes());
     unsealed.add(new Unsealed(old.active(), old.endOffset(), producers.snapshot()));
     folderDirty = true;

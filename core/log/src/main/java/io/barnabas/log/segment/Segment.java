@@ -64,6 +64,9 @@ public final class Segment {
   /** The number of entries that the offset index had directly after it was last thinned. */
   private volatile int thinEntries;
 
+  /** The cached newest batches, or null unless a reader has tailed this active segment. */
+  private volatile @Nullable SegmentTail tail;
+
   private volatile int size;
   private volatile long maxTimestamp = -1;
   private volatile long offsetOfMaxTimestamp = -1;
@@ -188,8 +191,29 @@ public final class Segment {
 
   /** Takes the segment out of use permanently. Its file is closed once no reader holds it. */
   public void retire() {
+    dropTail();
     transactions.retire();
     file.retire();
+  }
+
+  /** Records that a reader has reached the end of the log, so that the next batches are cached. */
+  public void markTailed(TailCache cache) {
+    SegmentTail known = tail;
+    if (known == null) {
+      tail = cache.newTail();
+    } else {
+      known.markRead();
+    }
+  }
+
+  /** Returns the cached newest batches, or null if the segment has none. */
+  public @Nullable SegmentTail tail() {
+    return tail;
+  }
+
+  /** Forgets the cached batches, so that later reads use the file. */
+  public void dropTail() {
+    tail = null;
   }
 
   /**
@@ -250,8 +274,12 @@ public final class Segment {
     } finally {
       release();
     }
+    SegmentTail tailed = tail;
     for (int at = from; at < end; at += BatchFormat.size(batches, at)) {
       indexBatch(batches, at, start + at - from, indexIntervalBytes);
+      if (tailed != null) {
+        tailed.add(batches, at, start + at - from);
+      }
     }
     size = start + end - from;
   }
@@ -302,6 +330,7 @@ public final class Segment {
 
   /** Truncates the file to a size in bytes. The indexes must have no entry for the removed part. */
   public void truncateTo(int bytes) throws IOException {
+    dropTail();
     file.truncate(bytes);
     size = bytes;
     dirty = true;

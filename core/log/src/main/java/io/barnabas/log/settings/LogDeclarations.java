@@ -38,6 +38,11 @@ public final class LogDeclarations {
           .degradesAtLimit(
               "None is dropped, because replication needs them. The other shares can borrow less.");
 
+  public static final HeapShare TAIL_CACHE =
+      HeapShare.named("tail_cache", "the newest batches of partitions that are being tailed")
+          .percentOfHeap(0, 2)
+          .degradesAtLimit("More batches are read from the page cache.");
+
   public static final HeapShare COMPACTION_MAPS =
       HeapShare.named("compaction", "key maps of compactions")
           .percentOfHeap(2, 12.5)

@@ -6,7 +6,6 @@ import io.barnabas.net.memory.Slab;
 import io.barnabas.net.memory.SlabPool;
 import io.barnabas.world.Connection;
 import io.barnabas.world.FileRegion;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,10 +22,11 @@ import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes responses to a connection through a small buffer. A full buffer is sent at once, so a
- * client that does not read costs no more memory than that buffer, however long its response is.
- * Large records go from their buffers and files to the connection without a copy. For one thread at
- * a time.
+ * Writes responses to a connection through a buffer. A full buffer is sent at once, so a client
+ * that does not read costs no more memory than that buffer, however long its response is. The
+ * buffer is small, except that records are gathered in a larger one while the pool has any. Large
+ * records go from their buffers and files to the connection without a copy, unless the connection
+ * must encrypt them. For one thread at a time.
  */
 final class ResponseWriter implements Writable {
   /**
@@ -40,7 +40,10 @@ final class ResponseWriter implements Writable {
   /** Long files are sent in steps of this size, so that the idle check sees each step. */
   private static final int FILE_STEP_BYTES = 256 * 1024;
 
-  private static final int MAX_COPIED_BYTES = 32 * 1024;
+  /** The largest buffer in which the records of a response are gathered for one write. */
+  private static final int MAX_GATHERED_BYTES = 256 * 1024;
+
+  private static final int MAX_COPIED_BYTES = 64 * 1024;
 
   private final Connection connection;
   private final SlabPool pool;
@@ -54,7 +57,12 @@ final class ResponseWriter implements Writable {
   private @Nullable ByteBuffer first;
   private ByteBuffer out = ByteBuffer.allocate(0);
   private @Nullable Slab slab;
+  private boolean isSlabOptional;
   private long streamedBytes;
+
+  /** The value that {@link #streamedBytes} will have once the current response is sent. */
+  private long responseEndBytes;
+
   private long writes;
   private volatile long writeCount;
 
@@ -77,6 +85,7 @@ final class ResponseWriter implements Writable {
     boolean flexible = call.api().responseHeaderVersion(call.version()) >= 1;
     int length = Math.addExact(size.totalSize(), flexible ? 5 : 4);
     long begin = streamedBytes + out.position();
+    responseEndBytes = begin + Integer.BYTES + length;
     try {
       writeInt(length);
       writeInt(call.correlationId());
@@ -125,7 +134,11 @@ final class ResponseWriter implements Writable {
     slab = null;
     if (old != null) {
       out = first == null ? ByteBuffer.allocate(0) : first;
-      pool.release(old);
+      if (isSlabOptional) {
+        pool.releaseOptional(old);
+      } else {
+        pool.release(old);
+      }
     }
     out.clear();
   }
@@ -169,15 +182,19 @@ final class ResponseWriter implements Writable {
       first = ByteBuffer.allocate(FIRST_BYTES);
       out = first;
     } else if (slab == null || slab.capacity() < bytes) {
-      Slab larger = takeSlab(Math.max(BUFFER_BYTES, out.position() + bytes));
-      larger.bytes().put(out.flip());
-      release();
-      slab = larger;
-      out = larger.bytes();
+      switchTo(takeSlab(Math.max(BUFFER_BYTES, out.position() + bytes)), /* isOptional= */ false);
     }
     if (out.remaining() < bytes) {
       flushUnchecked();
     }
+  }
+
+  private void switchTo(Slab larger, boolean isOptional) {
+    larger.bytes().put(out.flip());
+    release();
+    slab = larger;
+    isSlabOptional = isOptional;
+    out = larger.bytes();
   }
 
   private Slab takeSlab(int bytes) {
@@ -275,7 +292,7 @@ final class ResponseWriter implements Writable {
 
   private void writeRegion(FileRegion region) {
     try {
-      if (region.length() <= MAX_COPIED_BYTES) {
+      if (region.length() <= MAX_COPIED_BYTES || !connection.supportsZeroCopy()) {
         copy(region);
       } else {
         transfer(region);
@@ -286,22 +303,29 @@ final class ResponseWriter implements Writable {
   }
 
   /**
-   * Copies a small region into the buffer, so that the whole response goes out in one write and
-   * wakes the client once. In measurements this cost a third less than sending the file without a
-   * copy, even at 60 KB.
+   * Copies a region into the buffer, so that the response goes out in few writes, which each wake
+   * the client. In measurements this cost a third less than sending the file without a copy, even
+   * at 60 KB.
    */
   private void copy(FileRegion region) throws IOException {
-    ByteBuffer target = bufferWithSpace(region.length());
-    int limit = target.limit();
-    int end = target.position() + region.length();
-    target.limit(end);
-    while (target.position() < end) {
-      int done = region.length() - target.remaining();
-      if (region.file().read(target, region.position() + done) < 0) {
-        throw new EOFException("the file ends before position " + (region.position() + done));
-      }
+    if (out.remaining() < region.length()) {
+      growForRestOfResponse();
     }
-    target.limit(limit);
+    int done = 0;
+    while (done < region.length()) {
+      // Asking for more space would take a larger buffer than a stalled client may hold.
+      int wanted = Math.min(region.length() - done, BUFFER_BYTES - FIRST_BYTES);
+      done += region.copyTo(bufferWithSpace(wanted), done);
+    }
+  }
+
+  private void growForRestOfResponse() throws NoMemoryException {
+    int wanted = (int) Math.min(responseEndBytes - streamedBytes, MAX_GATHERED_BYTES);
+    Slab larger =
+        wanted > Math.max(BUFFER_BYTES, out.capacity()) ? pool.tryAcquireOptional(wanted) : null;
+    if (larger != null) {
+      switchTo(larger, /* isOptional= */ true);
+    }
   }
 
   private void transfer(FileRegion region) throws IOException {

@@ -3,12 +3,18 @@ package io.barnabas.net.tls;
 import io.barnabas.world.Connection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
-/** Reads and decrypts TLS packets. For one thread at a time. */
+/**
+ * Reads and decrypts TLS packets. It waits for a new message with a buffer of its own, of at most
+ * one packet. If a read fills that buffer and ends within a packet, more is on its way, and the
+ * reader borrows a large buffer until that is empty again. For one thread at a time.
+ */
 final class PacketReader {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -18,12 +24,22 @@ final class PacketReader {
    */
   private static final int SMALL_BYTES = 512;
 
+  /** The most bytes that one packet carries. */
+  static final int MAX_PLAIN_BYTES = 16 * 1024;
+
   private static final int HEAD_BYTES = 5;
   private static final int LENGTH_AT = 3;
   private static final String NEWEST = "TLSv1.3";
 
   private final Connection stream;
   private final SSLEngine engine;
+  private final TlsPacketBuffers pool;
+
+  /** Whether a large buffer counts against the pool. The thread that closes may clear it. */
+  private final AtomicBoolean isLargeBufferCounted = new AtomicBoolean();
+
+  /** The reader's own buffer while {@link #packets} is a borrowed one, and otherwise null. */
+  private @Nullable ByteBuffer ownBuffer;
 
   /** Received bytes that are not decrypted yet, from the position to the limit. */
   private ByteBuffer packets = NOTHING;
@@ -40,9 +56,10 @@ final class PacketReader {
   private boolean untouched = true;
   private boolean beganWithZero;
 
-  PacketReader(Connection stream, SSLEngine engine) {
+  PacketReader(Connection stream, SSLEngine engine, TlsPacketBuffers pool) {
     this.stream = stream;
     this.engine = engine;
+    this.pool = pool;
   }
 
   /** Whether no byte has ever arrived. */
@@ -88,6 +105,18 @@ final class PacketReader {
    * their number, or -1 at the end of the stream.
    */
   int read(ByteBuffer target) throws IOException {
+    int count = -1;
+    try {
+      count = decryptInto(target);
+      return count;
+    } finally {
+      if (count < 0 || !packets.hasRemaining()) {
+        returnLargeBuffer();
+      }
+    }
+  }
+
+  private int decryptInto(ByteBuffer target) throws IOException {
     int begin = target.position();
     copyDecryptedBytes(target);
     while (target.hasRemaining()) {
@@ -99,12 +128,51 @@ final class PacketReader {
         copyDecryptedBytes(target);
       } else if (target.position() > begin) {
         return target.position() - begin;
-      } else if (!fill(-length)) {
-        break;
+      } else {
+        borrowOrReturnLargeBuffer();
+        if (!fill(-length)) {
+          break;
+        }
       }
     }
     int count = target.position() - begin;
     return count > 0 || !target.hasRemaining() ? count : -1;
+  }
+
+  /** Chooses between the own and a borrowed buffer before the socket is read. */
+  private void borrowOrReturnLargeBuffer() {
+    if (!packets.hasRemaining()) {
+      returnLargeBuffer();
+    } else if (ownBuffer == null
+        && packets.capacity() >= MAX_PLAIN_BYTES
+        && packets.limit() == packets.capacity()) {
+      ByteBuffer large = pool.tryAcquireLarge();
+      if (large != null) {
+        ownBuffer = packets;
+        packets = large.put(packets).flip();
+        isLargeBufferCounted.set(true);
+      }
+    }
+  }
+
+  private void returnLargeBuffer() {
+    if (ownBuffer != null) {
+      if (isLargeBufferCounted.getAndSet(false)) {
+        pool.release(packets);
+      }
+      packets = ownBuffer;
+      ownBuffer = null;
+    }
+  }
+
+  /**
+   * Stops counting a borrowed buffer after the stream was closed, because no further read may come.
+   * Any thread may call this.
+   */
+  void onClosed() {
+    if (isLargeBufferCounted.getAndSet(false)) {
+      pool.abandonLarge();
+    }
   }
 
   private void copyDecryptedBytes(ByteBuffer target) {

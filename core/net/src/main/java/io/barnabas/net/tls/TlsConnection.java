@@ -12,19 +12,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
  * A TLS connection over another connection. The first read or write runs the handshake, unless
- * {@link #ensureHandshake} has. It holds a small buffer while nothing arrives, and one packet while
- * it sends. Files are read into that packet, because the kernel cannot encrypt them. Closing sends
- * no TLS goodbye: the protocol above marks the end of each message itself.
+ * {@link #ensureHandshake} has. It holds a small buffer while nothing arrives, and borrows a large
+ * one to send or receive many packets with one system call. Files are read into a buffer, because
+ * the kernel cannot encrypt them. Closing sends no TLS goodbye: the protocol above marks the end of
+ * each message itself.
  */
 public final class TlsConnection extends ForwardingConnection {
-  private static final int MAX_PLAIN_BYTES = 16 * 1024;
-
   private final SSLEngine engine;
   private final SslPrincipalMapper names;
   private final Handshake handshake;
@@ -45,7 +45,7 @@ public final class TlsConnection extends ForwardingConnection {
     this.engine = engine;
     this.names = names;
     this.packets = packets;
-    reader = new PacketReader(stream, engine);
+    reader = new PacketReader(stream, engine, packets);
     handshake = new Handshake(stream, engine, reader, packets, handshakes, handshakeLimitNanos);
   }
 
@@ -127,60 +127,69 @@ public final class TlsConnection extends ForwardingConnection {
 
   @Override
   public void write(DiskFile file, long position, long count) throws IOException {
-    ensureHandshake();
-    ByteBuffer piece = packets.acquire(MAX_PLAIN_BYTES);
-    ByteBuffer packet = packets.acquire(engine.getSession().getPacketBufferSize());
-    writing.lock();
+    ByteBuffer piece = acquireBuffer(count);
     try {
-      for (long done = 0; done < count; ) {
-        piece.clear().limit(Math.toIntExact(Math.min(count - done, MAX_PLAIN_BYTES)));
+      for (long done = 0; done < count; done += piece.limit()) {
+        piece.clear().limit((int) Math.min(count - done, piece.capacity()));
         if (file.read(piece, position + done) <= 0) {
           throw new EOFException("the file ends before position " + (position + count));
         }
-        // With TLS 1.3 the JDK encrypts 17 bytes less than a packet may carry. The next piece
-        // begins with those bytes, because a separate packet for them would double the number of
-        // writes.
-        sendOnePacket(new ByteBuffer[] {piece.flip()}, 0, packet.clear());
-        done += piece.position();
+        write(piece.flip());
       }
     } finally {
-      writing.unlock();
       packets.release(piece);
-      packets.release(packet);
     }
+  }
+
+  @Override
+  public boolean supportsZeroCopy() {
+    return false;
+  }
+
+  /** Borrows a large buffer if one packet cannot carry this many bytes and one is available. */
+  private ByteBuffer acquireBuffer(long plainBytes) {
+    ByteBuffer large = plainBytes > PacketReader.MAX_PLAIN_BYTES ? packets.tryAcquireLarge() : null;
+    return large != null ? large : packets.acquire(engine.getSession().getPacketBufferSize());
   }
 
   private void send(ByteBuffer... sources) throws IOException {
-    ByteBuffer packet = packets.acquire(engine.getSession().getPacketBufferSize());
+    long plainBytes = 0;
+    for (ByteBuffer source : sources) {
+      plainBytes += source.remaining();
+    }
+    int packetBytes = engine.getSession().getPacketBufferSize();
+    ByteBuffer encrypted = acquireBuffer(plainBytes);
     try {
-      int first = 0;
-      while (first < sources.length) {
-        if (sources[first].hasRemaining()) {
-          sendOnePacket(sources, first, packet.clear());
-        } else {
-          first++;
+      while (plainBytes > 0) {
+        plainBytes -= encryptOnePacket(sources, encrypted);
+        if (plainBytes == 0 || encrypted.remaining() < packetBytes) {
+          stream.write(encrypted.flip());
+          encrypted.clear();
         }
       }
     } finally {
-      packets.release(packet);
+      packets.release(encrypted);
     }
   }
 
-  private void sendOnePacket(ByteBuffer[] sources, int first, ByteBuffer packet)
-      throws IOException {
-    switch (engine.wrap(sources, first, sources.length - first, packet).getStatus()) {
+  /** Adds one packet to a buffer, and returns how many bytes of the sources it carries. */
+  private int encryptOnePacket(ByteBuffer[] sources, ByteBuffer encrypted) throws IOException {
+    SSLEngineResult result = engine.wrap(sources, encrypted);
+    return switch (result.getStatus()) {
       case OK -> {
         Handshake.runTasks(engine);
-        stream.write(packet.flip());
+        yield result.bytesConsumed();
       }
       case CLOSED -> throw new ClosedChannelException();
       case BUFFER_OVERFLOW, BUFFER_UNDERFLOW ->
-          throw new TlsException("a packet of %s bytes is too small".formatted(packet.capacity()));
-    }
+          throw new TlsException(
+              "%s bytes are too few for a packet".formatted(encrypted.remaining()));
+    };
   }
 
   @Override
   public void close() {
     stream.close();
+    reader.onClosed();
   }
 }

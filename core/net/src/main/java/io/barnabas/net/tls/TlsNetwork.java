@@ -31,7 +31,7 @@ public final class TlsNetwork implements Network {
   private static final int MAX_HANDSHAKES = 1_000;
 
   private final World world;
-  private final TlsPacketBuffers packets = new TlsPacketBuffers();
+  private final TlsPacketBuffers packets;
   private final Handshakes opening;
   private final Handshakes accepting;
   private final TlsFiles files;
@@ -49,6 +49,7 @@ public final class TlsNetwork implements Network {
   public TlsNetwork(World world, TlsEngines engines) {
     this.world = world;
     this.engines = engines;
+    packets = new TlsPacketBuffers(world);
     files = new TlsFiles(engines);
     expiry = new ExpiryCheck(world);
     opening = new Handshakes(world, MAX_HANDSHAKES);

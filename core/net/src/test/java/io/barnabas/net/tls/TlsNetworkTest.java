@@ -3,14 +3,18 @@ package io.barnabas.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.world.Connection;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.Listener;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.DelayRange;
+import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.EOFException;
 import java.io.IOException;
@@ -37,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsNetworkTest {
@@ -260,13 +265,13 @@ class TlsNetworkTest {
         stream,
         engine,
         engines(client).principalMapper(),
-        new TlsPacketBuffers(),
+        new TlsPacketBuffers(world),
         handshakes,
         SECOND_NANOS);
   }
 
   @Test
-  void aFileIsSentInFullPackets() {
+  void aFileIsSentManyPacketsAtATime() {
     simulate(
         1,
         world -> {
@@ -279,9 +284,85 @@ class TlsNetworkTest {
             connection.ensureHandshake();
             stream.writes = 0;
             connection.write(file, 0, 160_000);
-            assertThat(stream.writes).isEqualTo(10);
+            assertThat(stream.writes).isEqualTo(3);
           }
         });
+  }
+
+  private static long borrowedBytes(SimulatedWorld world) {
+    return world.heap().of(NetworkDeclarations.TLS_BUFFERS).usedBytes();
+  }
+
+  /**
+   * Sends a megabyte in the pieces of a response, and receives its echo once all of it has arrived.
+   * The last two rows have no heap for large buffers.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "TLSv1.2, true, 8, 10",
+    "TLSv1.3, true, 8, 10",
+    "TLSv1.2, false, 64, 70",
+    "TLSv1.3, false, 68, 70"
+  })
+  void aMegabyteTakesFewSystemCalls(String protocol, boolean hasHeap, int writes, int maxReads) {
+    withEchoOfMegabyte(
+        protocol,
+        hasHeap,
+        (world, stream, connection) -> {
+          assertThat(stream.writes).isEqualTo(writes);
+          assertThat(read(connection, 1 << 20)).isEqualTo(bytes(1 << 20, 7));
+          assertThat(stream.readCapacities).hasSizeLessThanOrEqualTo(maxReads);
+          assertThat(borrowedBytes(world)).isZero();
+        });
+  }
+
+  @Test
+  void aConnectionThatIsClosedWithinAMessageReturnsItsLargeBuffer() {
+    withEchoOfMegabyte(
+        "TLSv1.3",
+        true,
+        (world, _, connection) -> {
+          read(connection, 100_000);
+          assertThat(borrowedBytes(world)).isEqualTo(TlsPacketBuffers.LARGE_BYTES);
+          connection.close();
+          connection.close();
+          assertThat(borrowedBytes(world)).isZero();
+        });
+  }
+
+  private interface EchoCheck {
+    void run(SimulatedWorld world, WatchedConnection stream, TlsConnection connection)
+        throws IOException;
+  }
+
+  private static void withEchoOfMegabyte(String protocol, boolean hasHeap, EchoCheck check) {
+    SimulatedWorld world =
+        new SimulatedWorld(
+            1, SimulationOptions.defaults().withNetwork(DelayRange.ofMicros(10, 20), 4 << 20));
+    RunEnd end =
+        world.run(() -> {
+          if (!hasHeap) {
+            Heaps.exhaust(world.heap());
+          }
+          Served _ =
+              new Served(world, engines(with(server, "ssl.enabled.protocols", protocol)), true);
+          ArrivedBytes socket =
+              new ArrivedBytes(world, world.network().connect(THERE, SECOND_NANOS));
+          WatchedConnection stream = new WatchedConnection(socket);
+          try (TlsConnection connection =
+              over(world, stream, engines(client).createClientEngine("n1", PORT))) {
+            connection.ensureHandshake();
+            stream.writes = 0;
+            byte[] sent = bytes(1 << 20, 7);
+            for (int at = 0; at < sent.length; at += 1 << 18) {
+              connection.write(ByteBuffer.wrap(sent, at, 1 << 18));
+            }
+            world.threads().sleep(SECOND_NANOS);
+            stream.readCapacities.clear();
+            check.run(world, stream, connection);
+          }
+        });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test

@@ -36,9 +36,10 @@ final class RealConnection implements Connection {
 
   /**
    * The most bytes of a heap buffer that are written in one call. The JDK copies all remaining
-   * bytes to native memory and keeps that memory, so large buffers are written in parts.
+   * bytes to native memory and keeps that memory, so large buffers are written in parts. The
+   * packets that a TLS connection sends together fit into one part.
    */
-  private static final int MAX_HEAP_WRITE_BYTES = 64 * 1024;
+  private static final int MAX_HEAP_WRITE_BYTES = 160 * 1024;
 
   private final SocketChannel channel;
   private final InetSocketAddress localAddress;

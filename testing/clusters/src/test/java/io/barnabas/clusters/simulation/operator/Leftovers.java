@@ -52,7 +52,8 @@ public final class Leftovers {
           LogDeclarations.SEGMENTS,
           LogDeclarations.ACTIVE_INDEXES,
           LogDeclarations.FULL_INDEXES,
-          LogDeclarations.LEADER_EPOCHS);
+          LogDeclarations.LEADER_EPOCHS,
+          LogDeclarations.TAIL_CACHE);
 
   private final ClusterRun run;
   private final Nodes nodes;

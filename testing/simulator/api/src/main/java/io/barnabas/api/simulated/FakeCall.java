@@ -183,7 +183,7 @@ public final class FakeCall implements Call {
             .as("what was forced of the file")
             .isLessThanOrEqualTo(TrackedWorld.fsyncedBytes(region.file()));
         bytes.limit(bytes.position() + region.length());
-        region.file().read(bytes, region.position());
+        region.copyTo(bytes, 0);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -52,6 +52,7 @@ public final class SimulatedDisk implements Disk {
   private DelayRange hangs = DelayRange.ofMicros(0, 0);
   private @Nullable SimulatedMachine machine;
   private SeededRandom random = new SeededRandom(0);
+  private long reads;
 
   /** An empty disk. */
   public SimulatedDisk(long totalBytes) {
@@ -63,6 +64,11 @@ public final class SimulatedDisk implements Disk {
   /** How many operations that change the disk have begun, ever. */
   public long operations() {
     return operations;
+  }
+
+  /** Returns how many reads of files have begun. */
+  public long reads() {
+    return reads;
   }
 
   /**
@@ -404,6 +410,7 @@ public final class SimulatedDisk implements Disk {
 
   void beginRead(Path path) throws IOException {
     enter(path);
+    reads++;
     pause(DiskOperation.READ);
     faults.check(DiskOperation.READ, path);
   }
