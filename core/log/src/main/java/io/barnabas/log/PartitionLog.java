@@ -286,6 +286,16 @@ public final class PartitionLog {
   }
 
   /**
+   * Starts to load the batches for a later {@link #read} into the page cache, unless they are there
+   * or the offset is not in the log. Does not wait for them.
+   *
+   * @return an estimate of the bytes that the read will return
+   */
+  public int prefetch(long fromOffset, int maxBytes) {
+    return parts.reads().prefetch(fromOffset, maxBytes);
+  }
+
+  /**
    * Reads batches for a {@code read_committed} consumer, together with the aborted transactions
    * that overlap them. The slice ends early if there are very many aborted transactions. Otherwise
    * it works like {@link #read}.

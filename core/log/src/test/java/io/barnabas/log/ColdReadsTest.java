@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.log.directory.ColdReads;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -66,6 +67,27 @@ class ColdReadsTest {
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** In the simulation, the positions that are multiples of 3 are never in the page cache. */
+  @ParameterizedTest
+  @CsvSource({"100000, true", "1000, false"})
+  void theNextRangeIsPrefetchedUnlessTheReadIsALookup(int maxBytes, boolean isPrefetched) {
+    run(() -> {
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(Samples.ID, Samples.config());
+        int valueBytes = 90_000 - Samples.batch("v".repeat(90_000)).remaining() % 3;
+        for (int i = 0; i < 3; i++) {
+          log.append(Samples.batch("v".repeat(valueBytes)), Samples.CLIENT);
+        }
+        Samples.flushed(log);
+        world.disk().slowDown(DelayRange.ofMicros(1_000, 1_000));
+        log.read(0, 3, maxBytes, true).close();
+        long reads = world.disk().reads();
+        world.threads().sleep(100_000_000);
+        assertThat(world.disk().reads() > reads).isEqualTo(isPrefetched);
+      }
+    });
   }
 
   @Test

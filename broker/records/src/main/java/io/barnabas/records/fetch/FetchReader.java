@@ -114,6 +114,7 @@ final class FetchReader {
     try {
       int freeBytes = Math.max(0, maxBytes);
       boolean atLeastOneBatch = maxBytes != NO_RECORDS;
+      boolean hasPrefetched = false;
       for (int i = 0; i < partitions.size(); i++) {
         FetchedPartition partition = partitions.get(i);
         FetchSpec spec = partition.spec(freeBytes, atLeastOneBatch, upTo, consumer.leaderOnly());
@@ -123,11 +124,38 @@ final class FetchReader {
                 : read(partition, i, spec, first ? asks : waits, watcher, result);
         atLeastOneBatch &= size == 0;
         freeBytes = Math.max(0, freeBytes - size);
+        ReplicaRead read = result.read(i);
+        if (!hasPrefetched && read != null && read.records().wasCold()) {
+          hasPrefetched = true;
+          prefetch(partitions.subList(i + 1, partitions.size()), freeBytes, check);
+        }
       }
       return result;
     } catch (RuntimeException e) {
       result.close();
       throw e;
+    }
+  }
+
+  /**
+   * Starts to load the next partitions after one had to wait for the disk, so that they load
+   * concurrently and not one after the other.
+   */
+  private void prefetch(List<FetchedPartition> next, int bytes, FetchAuthorization.Check check) {
+    int freeBytes = bytes;
+    for (int i = 0; i < next.size() && freeBytes > 0; i++) {
+      FetchedPartition partition = next.get(i);
+      FetchSpec spec = partition.spec(freeBytes, false, upTo, consumer.leaderOnly());
+      try {
+        check.accept(partition.key());
+        freeBytes -=
+            partition
+                .replica(replicas)
+                .log()
+                .prefetch(spec.fetchOffset(), Math.max(0, spec.maxBytes()));
+      } catch (ApiException _) {
+        // The read of this partition follows, and puts the same error into the response.
+      }
     }
   }
 

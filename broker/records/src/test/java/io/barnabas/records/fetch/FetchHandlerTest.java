@@ -13,6 +13,9 @@ import io.barnabas.api.simulated.Wire;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.records.RecordsNode;
+import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.DelayRange;
+import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.List;
@@ -67,6 +70,31 @@ class FetchHandlerTest {
         }
       }
     });
+  }
+
+  /** In the simulation, the beginning of a file is never in the page cache. */
+  @Test
+  void theColdPartitionsOfAFetchLoadConcurrently() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    long readMicros = 100_000;
+    DataNode.Body body =
+        node -> {
+          Uuid id = node.topic("t", 4, Map.of());
+          for (int partition = 0; partition < 4; partition++) {
+            node.append(id, partition, "a");
+          }
+          FetchRequestData request = Wire.fetch(id, at(0, 0), at(1, 0), at(2, 0), at(3, 0));
+          world.disk().slowDown(DelayRange.ofMicros(readMicros, readMicros));
+          long before = world.disk().reads();
+          WorldThread fetch = world.threads().startVirtual("fetch", () -> node.fetch(request));
+          world.threads().sleep(readMicros * 2_500);
+          assertThat(world.disk().reads() - before)
+              .as("two reads of the first partition, then three prefetches beside the next read")
+              .isEqualTo(6);
+          fetch.join();
+          world.disk().heal();
+        };
+    assertThat(world.run(() -> RecordsNode.with(world, 0, body))).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test

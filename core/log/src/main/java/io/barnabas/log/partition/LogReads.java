@@ -15,9 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads batches by offset from an immutable snapshot of a log's state. */
 public final class LogReads {
+  private static final Logger LOG = LoggerFactory.getLogger(LogReads.class);
 
   /**
    * The number of aborted transactions that a read may always return, however small its byte limit
@@ -36,6 +39,9 @@ public final class LogReads {
    * read is cached, the rest usually is too.
    */
   private static final int MAX_CACHE_CHECK_BYTES = 4 << 20;
+
+  /** A read with a lower byte limit is a lookup, after which nothing is prefetched. */
+  private static final int MIN_READ_AHEAD_BYTES = 64 * 1024;
 
   private final LogContext log;
   private final LogSegments segments;
@@ -163,7 +169,40 @@ public final class LogReads {
     lifecycle.checkNotCorrupt();
     ColdReads.Search search = () -> searchConsistently(look, LogSlice::close);
     boolean inMemory = isInMemory(segments.state(), fromOffset, maxBytes);
-    return log.directory.coldReads().read(search, inMemory);
+    LogSlice found = log.directory.coldReads().read(search, inMemory);
+    if (found.isCut() && found.sizeBytes() > 0 && maxBytes >= MIN_READ_AHEAD_BYTES) {
+      FileRegion last = found.regions().getLast();
+      prefetchIfCold(found.lastSegment(), (int) last.position() + last.length(), maxBytes);
+    }
+    return found;
+  }
+
+  /** Starts to load the batches for a later read. See {@code PartitionLog.prefetch}. */
+  public int prefetch(long fromOffset, int maxBytes) {
+    LogState now = segments.state();
+    if (fromOffset < now.startOffset() || fromOffset >= now.endOffset()) {
+      return 0;
+    }
+    Segment segment = now.segments().get(now.indexOf(fromOffset));
+    int from = segment.positionAtOrBefore(fromOffset);
+    prefetchIfCold(segment, from, maxBytes);
+    return Math.clamp(segment.size() - from, 0, maxBytes);
+  }
+
+  private void prefetchIfCold(Segment segment, int position, int maxBytes) {
+    int length = Math.min(bytesToCheck(maxBytes), segment.size() - position);
+    try {
+      if (length > 0 && !segment.file.isInMemory(position, length)) {
+        log.directory.coldReads().prefetch(segment, position, length);
+      }
+    } catch (IOException e) {
+      LOG.debug("Nothing is prefetched from {}. The read itself will report why", log.id, e);
+    }
+  }
+
+  /** Returns how many bytes from an indexed position must be cached for a read to be quick. */
+  private static int bytesToCheck(int maxBytes) {
+    return Math.min(maxBytes, MAX_CACHE_CHECK_BYTES) + INDEX_BYTES;
   }
 
   /**
@@ -241,7 +280,7 @@ public final class LogReads {
       return true;
     }
     try {
-      return segment.file.isInMemory(from, Math.min(maxBytes, MAX_CACHE_CHECK_BYTES) + INDEX_BYTES);
+      return segment.file.isInMemory(from, bytesToCheck(maxBytes));
     } finally {
       segment.release();
     }

@@ -30,11 +30,12 @@ public final class LogSlice implements AutoCloseable {
   private final List<Segment> held;
   private final Runnable release;
   private final boolean cut;
+  private final boolean wasCold;
   private final Optional<List<AbortedTransaction>> aborted;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   public LogSlice(List<FileRegion> regions, List<Segment> held, boolean cut) {
-    this(regions, held, () -> {}, cut, Optional.empty());
+    this(regions, held, () -> {}, cut, Optional.empty(), false);
   }
 
   private LogSlice(
@@ -42,7 +43,9 @@ public final class LogSlice implements AutoCloseable {
       List<Segment> held,
       Runnable release,
       boolean cut,
-      Optional<List<AbortedTransaction>> aborted) {
+      Optional<List<AbortedTransaction>> aborted,
+      boolean wasCold) {
+    this.wasCold = wasCold;
     this.regions = List.copyOf(regions);
     this.held = List.copyOf(held);
     this.release = release;
@@ -61,7 +64,7 @@ public final class LogSlice implements AutoCloseable {
    */
   public static LogSlice ofRemote(
       List<FileRegion> regions, List<AbortedTransaction> aborted, Runnable release) {
-    return new LogSlice(regions, List.of(), release, true, Optional.of(aborted));
+    return new LogSlice(regions, List.of(), release, true, Optional.of(aborted), false);
   }
 
   /**
@@ -69,7 +72,7 @@ public final class LogSlice implements AutoCloseable {
    * over the open files.
    */
   public LogSlice withAbortedTransactions(List<AbortedTransaction> transactions) {
-    return new LogSlice(regions, held, release, cut, Optional.of(transactions));
+    return new LogSlice(regions, held, release, cut, Optional.of(transactions), wasCold);
   }
 
   /**
@@ -77,7 +80,20 @@ public final class LogSlice implements AutoCloseable {
    * The result takes over the open files.
    */
   public LogSlice asCut() {
-    return new LogSlice(regions, held, release, true, aborted);
+    return new LogSlice(regions, held, release, true, aborted, wasCold);
+  }
+
+  /**
+   * Returns a slice of the same batches that is marked as loaded from the disk. The result takes
+   * over the open files.
+   */
+  public LogSlice asCold() {
+    return new LogSlice(regions, held, release, cut, aborted, true);
+  }
+
+  /** Returns whether the read had to wait, because the batches were not in the page cache. */
+  public boolean wasCold() {
+    return wasCold;
   }
 
   /** Returns the segment that contains the slice's last batch. The slice must not be empty. */
