@@ -179,7 +179,9 @@ class LauncherTest {
   @CsvSource({
     // processors, GiB, memory.max, cpu.max, collector, direct MiB
     "2, 64, max, max, Serial, 512",
-    "16, 8, max, max, Serial, 512",
+    "16, 3, max, max, Serial, 512",
+    "4, 4, max, max, G1, 512",
+    "16, 8, max, max, G1, 512",
     "4, 16, max, max, G1, 1024",
     "64, 512, max, max, G1, 4096",
     "64, 512, 34359738368, max, G1, 2048",
