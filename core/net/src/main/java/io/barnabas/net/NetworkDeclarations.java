@@ -15,7 +15,7 @@ public final class NetworkDeclarations {
 
   public static final HeapShare TLS_BUFFERS =
       HeapShare.named("tls_buffers", "buffers of TLS connections that are moving large messages")
-          .percentOfHeap(0, 2)
+          .percentOfHeap(0.1, 2)
           .degradesAtLimit("Further connections move 16 KiB with each system call.");
 
   public static final HeapShare PARTITION_REQUESTS =

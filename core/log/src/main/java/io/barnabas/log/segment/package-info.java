@@ -9,6 +9,7 @@
  *   OffsetIndex        .index      offset to position; in memory, written at a roll
  *   TimeIndex          .timeindex  timestamp to offset; likewise
  *   TransactionIndex   .txnindex   aborted transactions; mostly on disk
+ *   SegmentTail                    the newest batches, in the TailCache while readers tail the log
  * </pre>
  *
  * <p>The indexes can always be rebuilt from the batches. Segment files are reference counted, and

@@ -40,7 +40,7 @@ public final class LogDeclarations {
 
   public static final HeapShare TAIL_CACHE =
       HeapShare.named("tail_cache", "the newest batches of partitions that are being tailed")
-          .percentOfHeap(0, 2)
+          .percentOfHeap(0.1, 2)
           .degradesAtLimit("More batches are read from the page cache.");
 
   public static final HeapShare COMPACTION_MAPS =

@@ -10,7 +10,6 @@ import io.barnabas.world.Listener;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
-import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.fixtures.Certificates;
@@ -29,8 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.config.ConfigDef;
@@ -45,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsNetworkTest {
-  private static final int PORT = 9092;
+  private static final int PORT = Served.PORT;
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final InetSocketAddress THERE = InetSocketAddress.createUnresolved("n1", PORT);
 
@@ -83,64 +80,6 @@ class TlsNetworkTest {
     configs.values().removeIf(Objects::isNull);
     configs.put("ssl.protocol", "TLSv1.3");
     return TlsEngines.load(new TlsSettings("SSL", configs));
-  }
-
-  /** A listening machine, with the outcome of each connection that it reads from. */
-  private static final class Served {
-    final SimulatedWorld world;
-    final SimulatedMachine machine;
-    final List<CompletableFuture<Long>> ends = new ArrayList<>();
-    final List<KafkaPrincipal> principals = new ArrayList<>();
-
-    Served(SimulatedWorld world, TlsEngines engines, boolean echoes) throws IOException {
-      this.world = world;
-      machine = world.machine("n1");
-      Listener listener = new TlsNetwork(machine, engines).listen(new InetSocketAddress(PORT));
-      machine.threads().startVirtual("accept", () -> accept(listener, echoes));
-    }
-
-    private void accept(Listener listener, boolean echoes) {
-      try {
-        while (true) {
-          Connection accepted = listener.accept();
-          CompletableFuture<Long> end = new CompletableFuture<>();
-          ends.add(end);
-          machine.threads().startVirtual("serve", () -> serve(accepted, echoes, end));
-        }
-      } catch (IOException e) {
-        ends.forEach(end -> end.completeExceptionally(e));
-      }
-    }
-
-    private void serve(Connection accepted, boolean echoes, CompletableFuture<Long> end) {
-      long bytes = 0;
-      ByteBuffer buffer = ByteBuffer.allocate(40_000);
-      try (accepted) {
-        while (accepted.read(buffer.clear().limit(1 + machine.randomness().nextInt(40_000))) >= 0) {
-          principals.add(((TlsConnection) accepted).principal());
-          bytes += buffer.flip().remaining();
-          if (echoes) {
-            accepted.write(buffer);
-          }
-        }
-        end.complete(bytes);
-      } catch (IOException e) {
-        end.completeExceptionally(e);
-      }
-    }
-
-    /** The error of the first connection. */
-    Throwable refusal() {
-      while (ends.isEmpty()) {
-        world.threads().sleep(1_000_000);
-      }
-      try {
-        ends.getFirst().join();
-        throw new AssertionError("It was served");
-      } catch (CompletionException e) {
-        return Objects.requireNonNull(e.getCause());
-      }
-    }
   }
 
   private interface Body {
@@ -342,7 +281,7 @@ class TlsNetworkTest {
     RunEnd end =
         world.run(() -> {
           if (!hasHeap) {
-            Heaps.exhaust(world.heap());
+            world.resizeHeap(Heaps.bytesFor(NetworkDeclarations.TLS_BUFFERS, 100_000));
           }
           Served _ =
               new Served(world, engines(with(server, "ssl.enabled.protocols", protocol)), true);

@@ -14,7 +14,7 @@ final class RealClock implements Clock {
 
   private final UncaughtExceptionHandler uncaught;
   private final ScheduledThreadPoolExecutor timers;
-  private final LongTimers longTimers;
+  private final RealLongTimers longTimers;
 
   RealClock(UncaughtExceptionHandler uncaught) {
     this.uncaught = uncaught;
@@ -24,7 +24,7 @@ final class RealClock implements Clock {
     timers.setRemoveOnCancelPolicy(true);
     timers.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timers.allowCoreThreadTimeOut(true);
-    longTimers = new LongTimers(this::enqueue, Runtime.getRuntime().availableProcessors());
+    longTimers = new RealLongTimers(this::enqueue, Runtime.getRuntime().availableProcessors());
   }
 
   @Override
@@ -39,7 +39,7 @@ final class RealClock implements Clock {
 
   @Override
   public Timer schedule(long delayNanos, Runnable action) {
-    return delayNanos >= LongTimers.MIN_DELAY_NANOS
+    return delayNanos >= RealLongTimers.MIN_DELAY_NANOS
         ? longTimers.schedule(delayNanos, action)
         : enqueue(delayNanos, action);
   }

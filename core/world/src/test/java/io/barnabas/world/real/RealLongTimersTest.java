@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Which long timers reach the clock's timer queue. */
-class LongTimersTest {
+class RealLongTimersTest {
   private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private record Queued(long delayNanos, Runnable action) {}
 
   private final List<Queued> queue = new ArrayList<>();
-  private final LongTimers timers = new LongTimers(this::enqueue, /* processors= */ 2);
+  private final RealLongTimers timers = new RealLongTimers(this::enqueue, /* processors= */ 2);
 
   private Clock.Timer enqueue(long delayNanos, Runnable action) {
     Queued queued = new Queued(delayNanos, action);
@@ -24,7 +24,7 @@ class LongTimersTest {
   }
 
   private void transfer() {
-    assertThat(queue.getLast().delayNanos).isLessThan(LongTimers.MIN_DELAY_NANOS);
+    assertThat(queue.getLast().delayNanos).isLessThan(RealLongTimers.MIN_DELAY_NANOS);
     queue.removeLast().action.run();
   }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * in one of several sets with their own locks, and is moved to the queue only if it is still set at
  * the next transfer. Thread-safe.
  */
-final class LongTimers {
+final class RealLongTimers {
   private static final long TRANSFER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The shortest delay for which a timer reaches the queue well before it is due. */
@@ -33,7 +33,7 @@ final class LongTimers {
   private final List<Stripe> stripes;
   private final AtomicBoolean isTransferScheduled = new AtomicBoolean();
 
-  LongTimers(TimerQueue queue, int processors) {
+  RealLongTimers(TimerQueue queue, int processors) {
     this.queue = queue;
     stripes =
         Stream.generate(() -> new Stripe(new Mutex(), new LinkedHashSet<>()))
