@@ -13,6 +13,7 @@ import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import javax.security.auth.Subject;
 import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Debian's KDC on 127.0.0.1, with the realms of make-kdc.sh. Kafka's clients in this JVM use it
@@ -56,6 +58,21 @@ final class Kdc implements AutoCloseable {
 
     void complete(RawClient connection) throws IOException {
       RawSasl.complete(connection, sasl, firstToken);
+    }
+
+    /** Authenticates after SaslHandshake version 0, and reads no response to the last token. */
+    void completeWithRawTokens(RawClient connection) throws IOException {
+      RawSasl.handshake(connection, "GSSAPI", 0);
+      sendRaw(connection, firstToken);
+      while (!sasl.isComplete()) {
+        byte[] challenge = Utils.toArray(connection.receiveFrame().orElseThrow());
+        sendRaw(connection, sasl.evaluateChallenge(challenge));
+      }
+    }
+
+    private static void sendRaw(RawClient connection, byte[] token) throws IOException {
+      connection.sendBytes(
+          ByteBuffer.allocate(Integer.BYTES + token.length).putInt(token.length).put(token).flip());
     }
   }
 

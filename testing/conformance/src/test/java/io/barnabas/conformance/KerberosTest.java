@@ -21,6 +21,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,9 +51,9 @@ class KerberosTest {
     kdc = new Kdc(directory.resolve("kdc"));
     started.add(kdc);
     kdc.add(ADMIN, ALICE, PARTNER, STRANGER);
+    String entry = kdc.jaas(Kdc.NODE).replace(";", " debug=true;");
     Path jaas =
-        Files.writeString(
-            directory.resolve("jaas.conf"), "KafkaServer { %s };".formatted(kdc.jaas(Kdc.NODE)));
+        Files.writeString(directory.resolve("jaas.conf"), "KafkaServer { %s };".formatted(entry));
     node =
         BrokerProcess.barnabas(
             kdc.launcher("-Djava.security.auth.login.config=" + jaas),
@@ -177,6 +180,39 @@ class KerberosTest {
       assertThatThrownBy(() -> RawSasl.refused(second, begun.firstToken))
           .isInstanceOf(EOFException.class);
     }
+  }
+
+  /** Clients such as kafka-python 2.0 would take an empty token for their first response. */
+  @Test
+  void theLastRawTokenGetsNoResponseAsInKafka() throws Exception {
+    try (RawClient client = RawClient.connect(node.address())) {
+      kdc.begin(ALICE).completeWithRawTokens(client);
+
+      MetadataRequestData all = new MetadataRequestData().setTopics(null);
+      assertThat(client.call(ApiKeys.METADATA, 1, all, MetadataResponseData.class).topics())
+          .extracting(MetadataResponseData.MetadataResponseTopic::name)
+          .containsExactly("alice");
+    }
+  }
+
+  @Test
+  void theOptionDebugPrintsNothingForEachClient() throws Exception {
+    write(ALICE, "alice");
+
+    assertThat(node.output()).doesNotContain("Commit Succeeded");
+  }
+
+  @Test
+  void aJaasFileThatCannotBeReadIsNamed() {
+    Path missing = directory.resolve("missing.conf");
+
+    assertThatThrownBy(() ->
+            started.add(
+                BrokerProcess.barnabas(
+                    kdc.launcher("-Djava.security.auth.login.config=" + missing),
+                    directory.resolve("without"),
+                    Map.of("listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT"))))
+        .hasMessageContaining("check that the JAAS file " + missing);
   }
 
   @Test

@@ -34,6 +34,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.JaasUtils;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
@@ -213,12 +214,19 @@ final class SaslReader {
 
   /** GSSAPI is the default mechanism, so the operator may have forgotten to choose another. */
   private SettingsException missingKeytab(String situation, Setting<?> choice) {
+    String file = System.getProperty(JaasUtils.JAVA_LOGIN_CONFIG_PARAM);
+    String aboutFile =
+        file == null
+            ? "give a JAAS file in the Java option " + JaasUtils.JAVA_LOGIN_CONFIG_PARAM
+            : "check that the JAAS file %s is readable and has them in a valid section KafkaServer"
+                .formatted(file);
     return new SettingsException(
-        ("%s, but no keytab and principal. Choose another mechanism in %s, give a JAAS file in the"
-                + " Java option java.security.auth.login.config, or set %s to text like %s")
+        ("%s, but no keytab and principal. Choose another mechanism in %s, %s, or set %s to text"
+                + " like %s")
             .formatted(
                 situation,
                 choice,
+                aboutFile,
                 JAAS.nameFor(listener, GSSAPI),
                 example(GSSAPI, KerberosSettings.EXAMPLE)));
   }

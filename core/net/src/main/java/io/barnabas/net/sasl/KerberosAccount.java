@@ -143,8 +143,9 @@ public record KerberosAccount(
       own.keySet().removeAll(Set.of("useTicketCache", "ticketCache", "renewTGT"));
     }
     if (!needsTicket) {
-      // This login runs for each client, which must not reload the configuration of the whole JVM.
-      own.remove("refreshKrb5Config");
+      // This login runs for each client before it has authenticated. So it must neither reload the
+      // configuration of the whole JVM nor print anything.
+      own.keySet().removeAll(Set.of("refreshKrb5Config", "debug"));
     }
     Subject subject = new Subject();
     Krb5LoginModule module = new Krb5LoginModule();

@@ -44,6 +44,9 @@ public final class KerberosIdentity implements SaslIdentity, AutoCloseable {
   /** The wall clock is read this often, because tickets expire by it and it can jump. */
   private static final long MAX_PAUSE_MS = 30_000;
 
+  /** kinit is ended after this time, so that it cannot stop all further logins. */
+  private static final long KINIT_LIMIT_MS = 60_000;
+
   private static final int MAX_SERVICES = 1_000;
   private static final int MAX_KINIT_CHARACTERS = 200;
   private static final int RANDOM_STEPS = 1_000;
@@ -158,7 +161,7 @@ public final class KerberosIdentity implements SaslIdentity, AutoCloseable {
             .map(file -> new String[] {account.kinitCommand(), "-R", "-c", file})
             .orElse(new String[] {account.kinitCommand(), "-R"});
     try {
-      Shell.execCommand(command);
+      Shell.execCommand(command, KINIT_LIMIT_MS);
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(

@@ -16,6 +16,7 @@ public final class SaslExchange {
   private final SaslServer server;
   private final AuthenticationCheck check;
   private final long maxSessionMs;
+  private boolean hasResponse;
 
   SaslExchange(SaslServer server, AuthenticationCheck check, long maxSessionMs) {
     this.server = server;
@@ -38,6 +39,7 @@ public final class SaslExchange {
         // and some clients disconnect instead.
         throw new SaslAuthenticationException(new String(response, StandardCharsets.UTF_8));
       }
+      hasResponse = response != null;
       return response == null ? new byte[0] : response;
     } catch (SaslAuthenticationException e) {
       throw authenticationFailure(String.valueOf(e.getMessage()), e);
@@ -49,6 +51,14 @@ public final class SaslExchange {
           invalidCredentialsMessage(),
           "its token of %s bytes is too long to be read".formatted(token.length));
     }
+  }
+
+  /**
+   * Returns whether the mechanism responds to the latest message, even if with an empty one. GSSAPI
+   * does not respond to the client's last message.
+   */
+  public boolean hasResponse() {
+    return hasResponse;
   }
 
   /**

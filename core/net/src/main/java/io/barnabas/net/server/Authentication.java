@@ -265,16 +265,17 @@ final class Authentication {
   /**
    * Evaluates a raw SASL token that came without a Kafka request header.
    *
-   * @return the token to send back, also without a header
+   * @return the token to send back, also without a header; empty if the client expects none
    */
-  byte[] evaluateRawToken(byte[] token) throws CloseException {
+  Optional<byte[]> evaluateRawToken(byte[] token) throws CloseException {
     requestBytes = token.length;
     SaslExchange current = exchange;
     if (current == null) {
       throw new IllegalStateException("No authentication is in progress");
     }
     try {
-      return evaluateToken(current, token);
+      byte[] reply = evaluateToken(current, token);
+      return current.hasResponse() ? Optional.of(reply) : Optional.empty();
     } catch (RefusedAuthenticationException e) {
       fail(failureLogMessage(e));
       throw new CloseException(failureLogMessage(e));

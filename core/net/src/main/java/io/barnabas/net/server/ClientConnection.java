@@ -18,6 +18,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -477,9 +478,13 @@ final class ClientConnection {
       throws IOException, CloseException {
     byte[] token = new byte[frame.remaining()];
     frame.get(token);
-    byte[] response = open.evaluateRawToken(token);
+    Optional<byte[]> reply = open.evaluateRawToken(token);
     frames.releaseCurrentFrame();
     applyAuthenticationState(open);
+    if (reply.isEmpty()) {
+      return;
+    }
+    byte[] response = reply.get();
     responses.flush();
     responses.awaitEmpty();
     connection.write(
