@@ -130,7 +130,13 @@ class ArchitectureTest {
           entry("log.journal", Set.of("log.settings", "log.disk", "log.segment", "log.recovery")),
           entry(
               "log.directory",
-              Set.of("log.settings", "log.disk", "log.segment", "log.recovery", "log.journal")),
+              Set.of(
+                  "log.settings",
+                  "log.batch",
+                  "log.disk",
+                  "log.segment",
+                  "log.recovery",
+                  "log.journal")),
           entry(
               "log.partition",
               Set.of(

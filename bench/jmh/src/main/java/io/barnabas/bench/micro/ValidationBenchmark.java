@@ -1,6 +1,7 @@
 package io.barnabas.bench.micro;
 
 import io.barnabas.log.batch.BatchValidator;
+import io.barnabas.log.batch.CodecBuffers;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.settings.LogConfig;
 import java.nio.ByteBuffer;
@@ -32,6 +33,7 @@ public class ValidationBenchmark {
   @Param({"16x1000", "1x100", "160x100"})
   public String batch = "";
 
+  private final CodecBuffers buffers = new CodecBuffers(1);
   private ByteBuffer bytes;
   private BatchValidator validator;
 
@@ -51,7 +53,7 @@ public class ValidationBenchmark {
   /** Checks a batch. */
   @Benchmark
   public ByteBuffer validate() {
-    validator.validate(bytes);
+    validator.validate(bytes, buffers);
     return bytes;
   }
 }

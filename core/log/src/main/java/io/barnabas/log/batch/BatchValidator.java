@@ -23,6 +23,9 @@ import org.apache.kafka.common.record.internal.CompressionType;
 public final class BatchValidator {
   private static final int MAX_RECORD_ERRORS = 100;
 
+  /** Gzip and zstd decompress a chunk of this size without a further copy. */
+  private static final int CHUNK_BYTES = 16 << 10;
+
   private final TopicPartition partition;
   private final LogConfig config;
   private final Origin origin;
@@ -45,9 +48,10 @@ public final class BatchValidator {
   /**
    * Validates all batches between the buffer's position and limit.
    *
+   * @param buffers lends the memory for decompression
    * @throws ApiException with the error code for the client, if a batch is invalid
    */
-  public void validate(ByteBuffer batches) {
+  public void validate(ByteBuffer batches, CodecBuffers buffers) {
     int at = batches.position();
     int end = batches.limit();
     if (at == end) {
@@ -65,12 +69,12 @@ public final class BatchValidator {
       if (size < BatchFormat.HEADER_BYTES || size > end - at) {
         throw new CorruptRecordException("A batch for " + partition + " has a wrong length");
       }
-      validateBatch(batches, at, size);
+      validateBatch(batches, at, size, buffers);
       at += size;
     }
   }
 
-  private void validateBatch(ByteBuffer buffer, int at, int size) {
+  private void validateBatch(ByteBuffer buffer, int at, int size, CodecBuffers buffers) {
     if (origin != Origin.FOLLOWER && size > config.maxMessageBytes()) {
       throw new RecordTooLargeException(
           ("The record batch size in the append to %s is %s bytes which exceeds the maximum"
@@ -92,7 +96,7 @@ public final class BatchValidator {
     if (origin == Origin.CLIENT) {
       validateClientBatch(buffer, at);
     }
-    validateRecords(buffer, at, size, count);
+    validateRecords(buffer, at, size, count, buffers);
   }
 
   private static void validateClientBatch(ByteBuffer buffer, int at) {
@@ -114,7 +118,8 @@ public final class BatchValidator {
     }
   }
 
-  private void validateRecords(ByteBuffer buffer, int at, int size, int count) {
+  private void validateRecords(
+      ByteBuffer buffer, int at, int size, int count, CodecBuffers buffers) {
     int from = at + BatchFormat.HEADER_BYTES;
     CompressionType type = compression(buffer, at);
     try {
@@ -123,12 +128,15 @@ public final class BatchValidator {
         return;
       }
       ByteBuffer packed = buffer.slice(from, at + size - from);
-      try (InputStream stream = Decompression.stream(type, packed)) {
+      ByteBuffer chunk = buffers.get(CHUNK_BYTES);
+      try (InputStream stream = Decompression.streamForBulkReads(type, packed, buffers)) {
         validateEachRecord(
-            new RecordWalker.OfStream(stream, config.maxDecompressedMessageBytes()),
+            new RecordWalker.OfStream(stream, chunk, config.maxDecompressedMessageBytes()),
             buffer,
             at,
             count);
+      } finally {
+        buffers.release(chunk);
       }
     } catch (ApiException e) {
       throw e;

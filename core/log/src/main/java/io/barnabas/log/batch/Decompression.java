@@ -1,10 +1,13 @@
 package io.barnabas.log.batch;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.zip.GZIPInputStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
 
 /** Decompresses records from clients, with protection against data that is malformed on purpose. */
 public final class Decompression {
@@ -24,6 +27,10 @@ public final class Decompression {
 
   private static final int MAX_VARINT_BYTES = 5;
 
+  // The bounds for the buffer through which gzip reads the compressed bytes.
+  private static final int MIN_GZIP_BYTES = 1 << 10;
+  private static final int MAX_GZIP_BYTES = 8 << 10;
+
   private Decompression() {}
 
   /**
@@ -33,10 +40,29 @@ public final class Decompression {
    *     stream may throw the same
    */
   public static InputStream stream(CompressionType type, ByteBuffer packed) {
+    return stream(type, packed, BufferSupplier.NO_CACHING);
+  }
+
+  /**
+   * As {@link #stream(CompressionType, ByteBuffer)}, for a caller that reads large chunks. The
+   * stream borrows its buffers until it is closed.
+   */
+  static InputStream streamForBulkReads(
+      CompressionType type, ByteBuffer packed, CodecBuffers buffers) throws IOException {
+    if (type != CompressionType.GZIP) {
+      return stream(type, packed, buffers);
+    }
+    // The JDK allocates this buffer for each stream, and Kafka's codec always asks for 8 KiB.
+    int inputBytes = Math.clamp(packed.remaining() / 4, MIN_GZIP_BYTES, MAX_GZIP_BYTES);
+    return new GZIPInputStream(new ByteBufferInputStream(packed), inputBytes);
+  }
+
+  private static InputStream stream(
+      CompressionType type, ByteBuffer packed, BufferSupplier buffers) {
     if (type == CompressionType.SNAPPY) {
       checkSnappyBlockSizes(packed.slice());
     }
-    return Compression.of(type).build().wrapForInput(packed, (byte) 2, BufferSupplier.NO_CACHING);
+    return Compression.of(type).build().wrapForInput(packed, (byte) 2, buffers);
   }
 
   /**

@@ -2,10 +2,7 @@ package io.barnabas.log.batch;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -244,24 +241,23 @@ abstract class RecordWalker implements RecordCheck.Bytes {
    * Parses the records of a compressed batch, which it decompresses in chunks up to a size limit.
    */
   static final class OfStream extends RecordWalker {
-    private static final VarHandle LONGS =
-        MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-
     private final InputStream stream;
-    private final byte[] chunk = new byte[8 * 1024];
+    private final ByteBuffer chunk;
     private final int maxBytes;
     private long total;
     private int at;
     private int limit;
 
-    OfStream(InputStream stream, int maxBytes) {
+    /** Creates a walker that decompresses into the chunk, which must be a heap buffer. */
+    OfStream(InputStream stream, ByteBuffer chunk, int maxBytes) {
+      this.chunk = chunk;
       this.stream = stream;
       this.maxBytes = maxBytes;
     }
 
     private boolean fill() throws IOException {
       at = 0;
-      limit = Math.max(0, stream.read(chunk, 0, chunk.length));
+      limit = Math.max(0, stream.read(chunk.array(), chunk.arrayOffset(), chunk.capacity()));
       total += limit;
       if (total > maxBytes) {
         throw new RecordTooLargeException(
@@ -275,7 +271,7 @@ abstract class RecordWalker implements RecordCheck.Bytes {
       if (at == limit && !fill()) {
         throw malformed("the batch ends in it");
       }
-      return chunk[at++];
+      return chunk.get(at++);
     }
 
     @Override
@@ -298,7 +294,7 @@ abstract class RecordWalker implements RecordCheck.Bytes {
 
     @Override
     protected long peek() {
-      return (long) LONGS.get(chunk, at);
+      return chunk.getLong(at);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.barnabas.log.directory;
 
+import io.barnabas.log.batch.CodecBuffers;
 import io.barnabas.log.disk.DiskSpaceGuard;
 import io.barnabas.log.disk.Flusher;
 import io.barnabas.log.disk.Housekeeper;
@@ -33,6 +34,7 @@ public final class DirectoryServices {
   private final Iterable<? extends CheckpointedLog> open;
   private final OpenFiles openFiles = new OpenFiles();
   private final HeapBudgets heap;
+  private final CodecBuffers codecBuffers;
   private final ColdReads coldReads;
   private final TailCache tailCache;
   private final Flusher flusher;
@@ -70,6 +72,7 @@ public final class DirectoryServices {
     this.open = open;
     setAsideFolders = new DamagedFolders(world, disk.unwatched(), directory.path(), reserve);
     heap = HeapBudgets.of(world.heap(), options.heap());
+    codecBuffers = new CodecBuffers(world.threads().processors());
     coldReads = new ColdReads(world);
     tailCache = new TailCache(world);
     flusher = Flusher.forAcknowledgements(world);
@@ -127,6 +130,10 @@ public final class DirectoryServices {
 
   public TailCache tailCache() {
     return tailCache;
+  }
+
+  public CodecBuffers codecBuffers() {
+    return codecBuffers;
   }
 
   public Flusher flusher() {

@@ -71,7 +71,7 @@ public final class LogAppender {
     LogConfig settings = log.config();
     long nowMs = log.nowMs();
     new BatchValidator(log.id.topicPartition(), settings, context.origin(), nowMs, context.check())
-        .validate(batches);
+        .validate(batches, log.directory.codecBuffers());
     if (context.origin() == Origin.FOLLOWER) {
       return appendFetched(batches, context, settings, nowMs);
     }

@@ -20,7 +20,8 @@ final class RecordWalkerTest {
     records.duplicate().get(bytes);
     return List.of(
         new RecordWalker.OfBuffer(records, 0, records.limit()),
-        new RecordWalker.OfStream(new ByteArrayInputStream(bytes), MAX_BYTES));
+        new RecordWalker.OfStream(
+            new ByteArrayInputStream(bytes), ByteBuffer.allocate(1024), MAX_BYTES));
   }
 
   /** A record without key, value and headers. */
