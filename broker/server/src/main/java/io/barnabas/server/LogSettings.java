@@ -52,6 +52,8 @@ final class LogSettings {
               LOW,
               "How large the write-ahead journal of a data directory may get. Records are"
                   + " acknowledged once the journal is fsynced; their segments are fsynced later."
+                  + " The journal exceeds 128 MiB only while more than 256 partitions are written,"
+                  + " which saves fsyncs and lengthens the recovery after a crash."
                   + " With 0 there is no journal, and each acknowledgement waits for an fsync of"
                   + " the segment, which is slower.");
   private static final Setting<Boolean> COMPACTS =
@@ -110,7 +112,9 @@ final class LogSettings {
             settings.get(LOAD_FACTOR),
             settings.get(CLEANER_RATE),
             settings.get(CLEANER_BACKOFF_MS)),
-        JournalOptions.ofBytes(settings.get(JOURNAL_BYTES)),
+        JournalOptions.ofBytes(
+            settings.get(JOURNAL_BYTES),
+            OpenFileLimit.unsyncedLogs(OpenFileLimit.ofProcess(), directories)),
         HeapLimits.forEachOf(directories));
   }
 }

@@ -29,4 +29,12 @@ final class OpenFileLimit {
   static int connections(int wanted, long limit) {
     return Math.clamp(limit / 2, 1, wanted);
   }
+
+  /**
+   * Returns how many logs of each data directory may keep a file open for records that are not
+   * fsynced yet. Together they get a quarter of the given file limit.
+   */
+  static int unsyncedLogs(long limit, int directories) {
+    return Math.clamp(limit / 4 / directories, 1, Integer.MAX_VALUE);
+  }
 }

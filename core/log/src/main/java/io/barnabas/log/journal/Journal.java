@@ -3,16 +3,13 @@ package io.barnabas.log.journal;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.world.Durations;
-import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
-import io.barnabas.world.WorldThread;
 import io.barnabas.world.WriteThroughFile;
+import io.barnabas.world.concurrent.Mutex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +24,16 @@ import org.jspecify.annotations.Nullable;
  * new durable end. Thread-safe.
  *
  * <p>If the journal refuses a log's bytes, the segment is fsynced instead. That happens before the
- * journal has files, for very large batches, and when the journal is full. An append therefore
- * never waits for the journal while it holds a lock that an fsync needs.
+ * journal has files, for very large batches, and when too many rounds wait to be written. An append
+ * therefore never waits for the journal while it holds a lock that an fsync needs. It can {@link
+ * #awaitSpace wait for space} before it takes that lock.
  */
 public final class Journal {
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
+  /**
+   * Notifying this many logs takes longer than waking another writer thread, which then writes the
+   * next round meanwhile.
+   */
+  private static final int MANY_LOGS = 32;
 
   private record Key(Uuid topicId, String folder) {}
 
@@ -44,27 +46,13 @@ public final class Journal {
   private final Consumer<IOException> onFailure;
   private final long id;
   private final Durations writeTimes;
-
+  private final RoundQueue rounds;
   private final WriteTurns turns;
+  private final WriterThreads writers;
+  private final Mutex logsLock = new Mutex();
 
-  private final Monitor monitor;
-
-  // The monitor guards the following fields.
+  /** The logs that are open or may have entries in the journal. Guarded by {@link #logsLock}. */
   private final Map<Key, JournalledLog> logs = new HashMap<>();
-  private final Deque<JournalRound> spare = new ArrayDeque<>();
-  private Optional<WorldThread> writer = Optional.empty();
-  private @Nullable JournalRound currentRound;
-  private boolean isWriterIdle;
-
-  /**
-   * Whether the writer thread has been asked to write the current round. Written under the monitor.
-   */
-  private volatile boolean isWriteRequested;
-
-  private boolean ended;
-
-  /** The number of rounds that have been begun. Written under the monitor. */
-  private volatile long rounds;
 
   /**
    * The empty round that marks journal files as reusable. It is allocated in advance, because a
@@ -95,15 +83,17 @@ public final class Journal {
     this.world = world;
     this.disk = disk;
     writeTimes = world.counters().durations("journal-write-time");
-    this.options = options.scaledToDisk(disk.totalBytes(directory));
+    this.options =
+        options.scaledToDisk(disk.totalBytes(directory)).scaledToHeap(world.heap().heapBytes());
     this.onFailure = onFailure;
     id = world.randomness().nextLong();
     ring = new JournalRing(this.options);
     files = new JournalFiles(disk, directory, this.options, id);
+    rounds = new RoundQueue(world, this.options.maxRoundBytes());
+    writers = new WriterThreads(world.threads(), this::writeOnWriterThread);
     spaceManager =
         new JournalSpaceManager(
-            world, options.delayMs(), files, mark, ring, this::knownLogs, this::fail);
-    monitor = world.threads().newMonitor();
+            world, files, mark, ring, this::knownLogs, this::scheduleRound, this::fail);
     turns = new WriteTurns(world.threads().newMonitor());
   }
 
@@ -112,24 +102,24 @@ public final class Journal {
    * as long as the journal may have entries of that log.
    */
   public JournalledLog stateOf(Uuid topicId, String folder) {
-    monitor.lock();
+    logsLock.lock();
     try {
       return logs.computeIfAbsent(
           new Key(topicId, folder), _ -> new JournalledLog(topicId, folder));
     } finally {
-      monitor.unlock();
+      logsLock.unlock();
     }
   }
 
   /** Registers an open log, whose owner is notified of durable entries until {@link #close}. */
   public JournalledLog open(Uuid topicId, String folder, JournalledLog.Owner owner) {
-    monitor.lock();
+    logsLock.lock();
     try {
       JournalledLog log = stateOf(topicId, folder);
       log.open(owner);
       return log;
     } finally {
-      monitor.unlock();
+      logsLock.unlock();
     }
   }
 
@@ -152,78 +142,34 @@ public final class Journal {
     if (options.isNone() || !spaceManager.isReady()) {
       return false;
     }
-    monitor.lock();
-    try {
-      JournalRound round = currentRound();
-      if (ended || !round.add(log.prefix, baseOffset, position, bytes)) {
-        return false;
-      }
-      log.onEntryAdded(round, end);
-      if (soon) {
-        wakeWriter();
-      }
-      return true;
-    } catch (OutOfMemoryError e) {
-      // Memory outside the heap has run out. A full heap would have ended the JVM.
-      return false;
-    } finally {
-      monitor.unlock();
+    boolean isAdded = rounds.add(log, baseOffset, position, bytes, end);
+    // A full round gains nothing from waiting until its callers have finished their appends.
+    if ((isAdded && soon) || rounds.size() > 1) {
+      writers.requestWrite();
     }
+    return isAdded;
   }
 
-  private JournalRound currentRound() {
-    JournalRound round = currentRound;
-    if (round == null) {
-      round = spare.isEmpty() ? new JournalRound(options.maxRoundBytes()) : spare.pop();
-      round.clear(rounds);
-      rounds = round.number() + 1;
-      currentRound = round;
-    }
-    return round;
+  /**
+   * Waits while appends arrive faster than the journal can write them, because they would otherwise
+   * each cause an fsync. It does not wait for a journal that has stalled. The caller must hold no
+   * lock of a log, and must not be a callback of the journal.
+   */
+  public void awaitSpace() {
+    rounds.awaitSpace();
   }
 
   /** Asks the journal's writer thread to write the waiting entries. Returns without waiting. */
   public void scheduleWrite() {
-    if (isWriteRequested) {
-      return;
-    }
-    monitor.lock();
-    try {
-      if (currentRound != null) {
-        wakeWriter();
-      }
-    } finally {
-      monitor.unlock();
+    if (rounds.size() > 0) {
+      writers.requestWrite();
     }
   }
 
-  private void wakeWriter() {
-    isWriteRequested = true;
-    if (writer.isEmpty()) {
-      writer = Optional.of(world.threads().startPlatform("barnabas-journal", this::runWriter));
-    } else if (isWriterIdle) {
-      monitor.signal();
-    }
-  }
-
-  private void runWriter() {
-    while (awaitWriteRequest()) {
-      write();
-    }
-  }
-
-  private boolean awaitWriteRequest() {
-    monitor.lock();
-    try {
-      isWriterIdle = true;
-      while (!isWriteRequested && !ended) {
-        monitor.await();
-      }
-      isWriterIdle = false;
-      return !ended;
-    } finally {
-      monitor.unlock();
-    }
+  /** Asks the writer thread to write a round, even if no entry is waiting. */
+  private void scheduleRound() {
+    rounds.beginRoundIfEmpty();
+    scheduleWrite();
   }
 
   /**
@@ -231,45 +177,54 @@ public final class Journal {
    * When it returns, all earlier entries are durable, unless the journal has failed.
    */
   public void write() {
-    if (!turns.awaitTurn(rounds)) {
+    long wanted = rounds.begunRounds();
+    for (JournalRound round = writeOldest(wanted); round != null; round = writeOldest(wanted)) {
+      notifyOwnersAndRecycle(round);
+    }
+  }
+
+  private void writeOnWriterThread() {
+    long wanted = rounds.begunRounds();
+    JournalRound round = writeOldest(wanted);
+    if (round == null) {
       return;
     }
-    JournalRound round;
+    if (round.number() + 1 < wanted) {
+      writers.requestWrite();
+    }
+    if (round.parts().size() < MANY_LOGS) {
+      notifyOwnersAndRecycle(round);
+    } else {
+      writers.runWithoutDelayingWrites(() -> notifyOwnersAndRecycle(round));
+    }
+  }
+
+  /**
+   * Writes the oldest waiting round, and returns it. Returns null if the wanted number of rounds is
+   * durable, or if the journal has stopped or failed.
+   */
+  private @Nullable JournalRound writeOldest(long wantedRounds) {
+    if (!turns.awaitTurn(wantedRounds)) {
+      return null;
+    }
     long written = 0;
     try {
-      round = takeCurrentRound();
+      JournalRound round = rounds.takeOldest();
       if (round == null || !write(round)) {
-        return;
+        return null;
       }
       written = round.number() + 1;
+      return round;
     } finally {
       turns.endTurn(written);
     }
+  }
+
+  private void notifyOwnersAndRecycle(JournalRound round) {
     for (JournalRound.Part part : round.parts()) {
       part.notifyOwner();
     }
-    recycle(round);
-  }
-
-  private @Nullable JournalRound takeCurrentRound() {
-    monitor.lock();
-    try {
-      JournalRound taken = ended ? null : currentRound;
-      currentRound = null;
-      isWriteRequested = false;
-      return taken;
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  private void recycle(JournalRound round) {
-    monitor.lock();
-    try {
-      spare.push(round);
-    } finally {
-      monitor.unlock();
-    }
+    rounds.recycle(round);
   }
 
   /**
@@ -300,6 +255,7 @@ public final class Journal {
 
   private void write(JournalRound round, JournalRing.Place place) throws IOException {
     long sequence = newestRound + 1;
+    int bytes = round.blockBytes();
     long beganNanos = world.clock().nanoTime();
     place
         .file()
@@ -307,9 +263,7 @@ public final class Journal {
     writeTimes.add(world.clock().nanoTime() - beganNanos);
     newestRound = sequence;
     ring.onRoundWritten(round, sequence);
-    if (place.position() == 0) {
-      spaceManager.onFileFull();
-    }
+    spaceManager.onRoundWritten(place.position(), bytes);
   }
 
   /**
@@ -350,12 +304,13 @@ public final class Journal {
       return;
     }
     for (int copy = 0; copy < JournalEntry.INVALIDATION_MARKER_COPIES; copy++) {
-      while (!addInvalidationMarker(log, baseOffset, position)) {
+      // Writing the waiting rounds makes space, even if no memory is left for another round.
+      while (!rounds.addInvalidationMarker(log, baseOffset, position) && !rounds.hasEnded()) {
         write();
       }
       write();
     }
-    if (hasEnded()) {
+    if (rounds.hasEnded()) {
       throw new IOException("The journal has failed");
     }
   }
@@ -372,28 +327,6 @@ public final class Journal {
     invalidateEntries(closed, Long.MAX_VALUE, 0);
   }
 
-  private boolean addInvalidationMarker(JournalledLog log, long baseOffset, int position) {
-    monitor.lock();
-    try {
-      return ended || currentRound().add(log.prefix, baseOffset, position, NOTHING);
-    } catch (OutOfMemoryError e) {
-      // Memory outside the heap has run out. The buffer of a written round can be reused, so the
-      // caller writes one and retries.
-      return false;
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  private boolean hasEnded() {
-    monitor.lock();
-    try {
-      return ended;
-    } finally {
-      monitor.unlock();
-    }
-  }
-
   /**
    * Records that a log is closed. Its entries are kept until they are passed to {@link
    * #markFsynced}.
@@ -401,13 +334,13 @@ public final class Journal {
   public void close(JournalledLog log) {
     log.close();
     long oldest = ring.oldestReplayedRound();
-    monitor.lock();
+    logsLock.lock();
     try {
       if (!log.isInJournalSince(oldest)) {
         logs.remove(new Key(log.topicId, log.folder), log);
       }
     } finally {
-      monitor.unlock();
+      logsLock.unlock();
     }
   }
 
@@ -417,12 +350,12 @@ public final class Journal {
    */
   List<JournalledLog> knownLogs() {
     long oldest = ring.oldestReplayedRound();
-    monitor.lock();
+    logsLock.lock();
     try {
       logs.values().removeIf(log -> log.owner() == null && !log.isInJournalSince(oldest));
       return new ArrayList<>(logs.values());
     } finally {
-      monitor.unlock();
+      logsLock.unlock();
     }
   }
 
@@ -436,7 +369,8 @@ public final class Journal {
    * could not free any space.
    */
   public void stopAcceptingEntries() {
-    monitor.update(() -> ended = true);
+    rounds.end();
+    writers.end();
     spaceManager.end();
   }
 
@@ -449,14 +383,7 @@ public final class Journal {
   public void stop() {
     stopAcceptingEntries();
     spaceManager.join();
-    Optional<WorldThread> last;
-    monitor.lock();
-    try {
-      last = writer;
-    } finally {
-      monitor.unlock();
-    }
-    last.ifPresent(WorldThread::join);
+    writers.join();
     var _ = turns.awaitTurn(Long.MAX_VALUE);
     try {
       ring.close();

@@ -63,6 +63,10 @@ final class JournalFiles {
     return directory;
   }
 
+  JournalOptions options() {
+    return options;
+  }
+
   /**
    * Writes this journal's ID into the checkpoint and sets the journal marker. Must precede the
    * journal's first file.
@@ -86,7 +90,29 @@ final class JournalFiles {
       throw new IOException("the disk is almost full");
     }
     Path path = directory.resolve(prefix + made++);
-    return new RingFile(disk.openWriteThrough(path, options.fileBytes()), options.fileBytes());
+    return new RingFile(
+        path, disk.openWriteThrough(path, options.fileBytes()), options.fileBytes());
+  }
+
+  /**
+   * Returns how many files the disk's free space allows to be in use. New records must leave as
+   * much space free as a replay may write, so a large journal would make the disk full too early.
+   * The result is the usual number when the disk becomes too full for {@link #createFile}.
+   */
+  long affordableFilesInUse() {
+    try {
+      long usable = disk.unwatched().usableBytes(directory);
+      return usable / ((long) SPACE_IN_FILES * options.fileBytes() / options.spareFiles());
+    } catch (IOException e) {
+      LOG.debug("The journal keeps its usual size, because the free space is unknown", e);
+      return 0;
+    }
+  }
+
+  /** Deletes a free file. The {@link JournalCheckpoint} must no longer count it. */
+  void deleteFile(RingFile file) throws IOException {
+    file.close();
+    disk.unwatched().delete(file.path);
   }
 
   /**

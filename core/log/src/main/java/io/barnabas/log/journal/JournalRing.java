@@ -30,6 +30,12 @@ final class JournalRing {
    */
   private static final int MANY_LOGS = 32;
 
+  /**
+   * The ring does not grow to hold more entries than this, because each entry takes heap and time
+   * during a replay. A ring of the usual size holds about as many of the smallest entries.
+   */
+  private static final long MAX_ENTRIES = 1 << 20;
+
   private final JournalOptions options;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -61,8 +67,12 @@ final class JournalRing {
   /** The sequence number of the newest durable round, or 0 if there is none. */
   private long newestRound;
 
+  /** The number of files that the ring may have now. It may have more until they are removed. */
+  private int fileLimit;
+
   JournalRing(JournalOptions options) {
     this.options = options;
+    fileLimit = options.usualFiles();
   }
 
   private interface Work<T> {
@@ -148,6 +158,7 @@ final class JournalRing {
       oldestOnDisk = announcedOldest;
       free.addAll(announced);
       announced.clear();
+      used.getLast().countEntries(round.entries());
       for (JournalRound.Part part : round.parts()) {
         part.onWrittenTo(used.getLast(), sequence);
       }
@@ -174,40 +185,86 @@ final class JournalRing {
   }
 
   /**
+   * Sets how many files the ring may have, so that the given number of them can be in use. The
+   * limit stays within the options' bounds.
+   *
+   * @return the number of files that can be in use once the ring has reached its limit
+   */
+  int limitToFilesInUse(long files) {
+    return locked(() -> {
+      long entries = used.stream().mapToLong(RingFile::entries).sum();
+      // The current file does not count, because it may have only just been begun.
+      long byEntries = MAX_ENTRIES * Math.max(1, used.size() - 1) / Math.max(1, entries);
+      fileLimit =
+          Math.clamp(
+              Math.min(files, byEntries) + options.spareFiles(),
+              options.usualFiles(),
+              options.maxFiles());
+      return maxUsedFiles(fileLimit);
+    });
+  }
+
+  /**
    * Returns whether the journal should get another file, because none is free or because that would
    * avoid many small fsyncs.
    */
   boolean needsAnotherFile() {
     return locked(() -> {
       reclaimFsyncedFiles();
-      return size() < options.maxFiles() && (used.size() == size() || wouldFsyncMany());
+      return size() < fileLimit && (used.size() == size() || wouldFsyncMany());
     });
   }
 
   private boolean wouldFsyncMany() {
-    return used.size() > maxUsedFiles() && used.getFirst().logsToFsync().size() > MANY_LOGS;
+    return used.size() > maxUsedFiles(size())
+        && (fileLimit > options.usualFiles() || used.getFirst().countLogsToFsync() > MANY_LOGS);
   }
 
-  private int maxUsedFiles() {
-    return Math.max(1, size() / 2);
+  /** Returns how many of this number of files may be in use before the oldest must be freed. */
+  private int maxUsedFiles(int files) {
+    return Math.max(Math.max(1, files / 2), files - options.spareFiles());
   }
 
   /**
-   * Returns the logs that must be fsynced so that half of the journal's files become free. The list
-   * is empty if they already are.
+   * Returns the logs that must be fsynced so that enough of the journal's files become free, and
+   * marks their fsyncs as requested. The list is empty if enough files are free.
    */
-  List<JournalledLog> logsToFsync() {
+  List<JournalledLog> requestOverdueFsyncs() {
     return locked(() -> {
       reclaimFsyncedFiles();
       List<JournalledLog> logs = new ArrayList<>();
-      int over = used.size() - maxUsedFiles();
-      for (RingFile file : used) {
-        if (over-- <= 0) {
-          break;
-        }
-        logs.addAll(file.logsToFsync());
-      }
+      int over = used.size() - maxUsedFiles(Math.min(size(), fileLimit));
+      used.stream().limit(Math.max(0, over)).forEach(file -> file.requestAllFsyncs(logs));
       return logs;
+    });
+  }
+
+  /**
+   * Returns up to this many logs with the oldest unsynced entries, and marks their fsyncs as
+   * requested. Logs whose fsync is already requested are skipped.
+   */
+  List<JournalledLog> requestOldestFsyncs(int maxLogs) {
+    return locked(() -> {
+      List<JournalledLog> logs = new ArrayList<>();
+      used.forEach(file -> file.requestFurtherFsyncs(logs, maxLogs));
+      return logs;
+    });
+  }
+
+  /** Returns whether the ring has more files than its limit allows. */
+  boolean hasSurplusFiles() {
+    return locked(() -> size() > fileLimit);
+  }
+
+  /**
+   * Removes and returns a free file if the ring has more files than its limit allows. Empty if a
+   * replay might read each of the files.
+   */
+  Optional<RingFile> takeSurplusFile() {
+    return locked(() -> {
+      return size() > fileLimit && free.size() > 1 && free.getFirst().firstRound() < oldestReplayed
+          ? Optional.of(free.remove())
+          : Optional.empty();
     });
   }
 

@@ -89,6 +89,10 @@ final class JournalRound {
     return parts;
   }
 
+  int entries() {
+    return entries;
+  }
+
   int blockBytes() {
     return roundUpToBlocks(buffer.position());
   }
@@ -98,23 +102,20 @@ final class JournalRound {
   }
 
   /**
-   * Adds an entry to the round, or returns false if the round would exceed its size limit.
+   * Adds an entry, for which the round must have {@link #ensureCapacity capacity}.
    *
    * @param prefix the log's topic ID and folder name, from {@link JournalEntry#encodePrefix}
    */
-  boolean add(byte[] prefix, long baseOffset, int position, ByteBuffer bytes) {
-    if (!ensureCapacity((long) prefix.length + JournalEntry.PLACE_BYTES + bytes.remaining())) {
-      return false;
-    }
+  void add(byte[] prefix, long baseOffset, int position, ByteBuffer bytes) {
     buffer.put(prefix).putLong(baseOffset).putInt(position).putInt(bytes.remaining());
     // The absolute put leaves the position of the caller's buffer unchanged.
     buffer.put(buffer.position(), bytes, bytes.position(), bytes.remaining());
     buffer.position(buffer.position() + bytes.remaining());
     entries++;
-    return true;
   }
 
-  private boolean ensureCapacity(long bytes) {
+  /** Makes space for an entry of this size, or returns false if the round would be too large. */
+  boolean ensureCapacity(long bytes) {
     if (bytes <= buffer.remaining()) {
       return true;
     }

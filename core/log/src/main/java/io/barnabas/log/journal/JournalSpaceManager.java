@@ -1,6 +1,7 @@
 package io.barnabas.log.journal;
 
 import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
@@ -13,24 +14,30 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps space available in the journal: it creates the journal's files, and requests fsyncs of the
- * logs whose entries occupy them. Its thread starts when the first log needs the journal.
- * Thread-safe.
+ * Keeps space available in the journal: it creates and deletes the journal's files, and requests
+ * fsyncs of the logs whose entries occupy them. Its thread starts when the first log needs the
+ * journal. Thread-safe.
+ *
+ * <p>Each active log must be fsynced once while the journal's files in use are written. The number
+ * of those files therefore grows with the number of active logs. In a journal that has grown, the
+ * fsyncs are spread evenly over the writes, so that rounds never queue behind thousands of them.
  */
 final class JournalSpaceManager {
   private static final Logger LOG = LoggerFactory.getLogger(JournalSpaceManager.class);
 
-  /**
-   * The time without new journal entries after which a log's segments are fsynced, so that they can
-   * be closed.
-   */
-  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(IdleLogs.CHECK_INTERVAL_MS);
+  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(IdleLogs.STEP_INTERVAL_MS);
+
+  /** How often a journal that has grown requests fsyncs while one of its files is written. */
+  private static final int STEPS_PER_FILE = 8;
 
   /**
    * The delay before another attempt to create a journal file after the disk had no space for it.
@@ -38,11 +45,12 @@ final class JournalSpaceManager {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final World world;
-  private final int delayMs;
+  private final JournalOptions options;
   private final JournalFiles files;
   private final JournalMarker mark;
   private final JournalRing ring;
   private final Supplier<List<JournalledLog>> logs;
+  private final Runnable scheduleRound;
   private final Consumer<IOException> onFailure;
   private final Signal work;
   private final Signal spaceFreed;
@@ -56,28 +64,47 @@ final class JournalSpaceManager {
   private volatile boolean begun;
   private volatile boolean ready;
 
+  private final AtomicBoolean hasBegunFile = new AtomicBoolean();
+
+  /** The bytes that were written to the journal since fsyncs were last requested for them. */
+  private final AtomicLong writtenBytes = new AtomicLong();
+
+  /**
+   * How many logs are fsynced ahead of need while one file is written. It is 0 unless the journal
+   * may exceed its usual size. Only the manager's thread changes it.
+   */
+  private volatile double earlyFsyncsPerFile;
+
+  // Only the manager's thread uses the following fields.
+  private final IdleLogs idleLogs;
+
+  /** The fraction of an early fsync that is left over from the last step. */
+  private double owedFsyncs;
+
   /**
    * Creates the manager without starting its thread.
    *
-   * @param delayMs how long after the first use the journal's files are created
    * @param logs supplies the logs that have journal entries, or may get some
+   * @param scheduleRound asks the journal to write a round, which marks fsynced files as free
    * @param onFailure is notified of an I/O error, and ends the journal
    */
   JournalSpaceManager(
       World world,
-      int delayMs,
       JournalFiles files,
       JournalMarker mark,
       JournalRing ring,
       Supplier<List<JournalledLog>> logs,
+      Runnable scheduleRound,
       Consumer<IOException> onFailure) {
     this.onFailure = onFailure;
     this.world = world;
-    this.delayMs = delayMs;
+    this.scheduleRound = scheduleRound;
     this.files = files;
     this.mark = mark;
     this.ring = ring;
     this.logs = logs;
+    options = files.options();
+    idleLogs = new IdleLogs(options.maxUnsyncedLogs());
     work = new Signal(world);
     spaceFreed = new Signal(world);
     complaints = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(10), 1);
@@ -107,32 +134,99 @@ final class JournalSpaceManager {
   }
 
   private void run() {
-    work.sleepUnlessClosed(TimeUnit.MILLISECONDS.toNanos(delayMs));
+    work.sleepUnlessClosed(TimeUnit.MILLISECONDS.toNanos(options.delayMs()));
     while (!ready && !work.isClosed()) {
       if (!tryCreateFile()) {
         work.sleepUnlessClosed(RETRY_NANOS);
       }
     }
-    long idleNanos = world.clock().nanoTime() + IDLE_NANOS;
+    long checkNanos = nanoTime() + CHECK_NANOS;
+    long stepNanos = checkNanos;
     while (!work.isClosed()) {
-      work.pause(Math.max(0, idleNanos - world.clock().nanoTime()));
-      if (idleNanos - world.clock().nanoTime() <= 0) {
-        logs.get().stream().filter(JournalledLog::pollIdle).forEach(this::fsync);
-        writeCheckpointFile();
-        idleNanos = world.clock().nanoTime() + IDLE_NANOS;
+      work.pause(Math.max(0, (idleLogs.hasDueLogs() ? stepNanos : checkNanos) - nanoTime()));
+      if (checkNanos - nanoTime() <= 0) {
+        checkLogs();
+        stepNanos = nanoTime();
+        checkNanos = stepNanos + CHECK_NANOS;
       }
-      addFilesIfNeeded();
-      ring.logsToFsync().forEach(this::fsync);
+      if (idleLogs.hasDueLogs() && stepNanos - nanoTime() <= 0) {
+        idleLogs.takeNext().forEach(this::fsync);
+        stepNanos = nanoTime() + STEP_NANOS;
+      }
+      makeSpace();
     }
   }
 
-  private void addFilesIfNeeded() {
-    while (!work.isClosed() && ring.needsAnotherFile()) {
-      if (!tryCreateFile()) {
-        LOG.debug("The journal stays as small as it is for now");
-        return;
-      }
+  private long nanoTime() {
+    return world.clock().nanoTime();
+  }
+
+  private List<JournalledLog> unsyncedLogs() {
+    return logs.get().stream().filter(log -> !log.isFsynced()).toList();
+  }
+
+  private void checkLogs() {
+    List<JournalledLog> unsynced = unsyncedLogs();
+    idleLogs.check(unsynced);
+    adjustSize(unsynced.size());
+    // One check deletes only one file, because a load that returns would have to create it again.
+    if (ring.hasSurplusFiles() && !tryDeleteSurplusFile()) {
+      scheduleRound.run();
     }
+    writeCheckpointFile();
+  }
+
+  /** Sets the journal's size limit for this number of logs and for the disk's free space. */
+  private void adjustSize(int unsyncedLogs) {
+    int usual = options.usualFiles() - options.spareFiles();
+    int wanted = Math.ceilDiv(unsyncedLogs, options.fsyncsPerFile());
+    boolean isLarge = wanted > usual || ring.size() > options.usualFiles();
+    long affordable = isLarge ? files.affordableFilesInUse() : usual;
+    int inUse = ring.limitToFilesInUse(Math.min(wanted, affordable));
+    earlyFsyncsPerFile = inUse > usual ? (double) unsyncedLogs / inUse : 0;
+    boolean mayDelete = true;
+    while (mayDelete && ring.size() > affordable + options.spareFiles()) {
+      mayDelete = tryDeleteSurplusFile();
+    }
+  }
+
+  private void makeSpace() {
+    do {
+      if (hasBegunFile.getAndSet(false)) {
+        adjustSize(unsyncedLogs().size());
+      }
+      requestEarlyFsyncs();
+    } while (!work.isClosed() && ring.needsAnotherFile() && tryCreateFile());
+    ring.requestOverdueFsyncs().forEach(this::fsync);
+  }
+
+  private void requestEarlyFsyncs() {
+    owedFsyncs += earlyFsyncsPerFile * writtenBytes.getAndSet(0) / options.fileBytes();
+    int count = (int) owedFsyncs;
+    if (count > 0) {
+      owedFsyncs -= count;
+      ring.requestOldestFsyncs(count).forEach(this::fsync);
+    }
+  }
+
+  private boolean tryDeleteSurplusFile() {
+    Optional<RingFile> surplus = work.isClosed() ? Optional.empty() : ring.takeSurplusFile();
+    if (surplus.isEmpty()) {
+      return false;
+    }
+    try {
+      // Recovery would take a file that the checkpoint counts and the disk lacks for corruption.
+      files.writeCheckpoint(ring.size(), ring.newestRound());
+      files.deleteFile(surplus.get());
+      return true;
+    } catch (NotWrittenException e) {
+      LOG.debug("A surplus file of the journal is deleted later: {}", e.getMessage());
+      ring.add(surplus.get());
+    } catch (IOException e) {
+      surplus.get().close();
+      onFailure.accept(e);
+    }
+    return false;
   }
 
   private void fsync(JournalledLog log) {
@@ -199,16 +293,27 @@ final class JournalSpaceManager {
   }
 
   /**
-   * Wakes the manager's thread because a journal file is full, so that it frees or adds another.
+   * Is called after each round. It wakes the manager's thread if a file has been begun, so that it
+   * frees or adds another, or if early fsyncs are due.
+   *
+   * @param position the round's position in its file
    */
-  void onFileFull() {
-    work.wake();
+  void onRoundWritten(int position, int bytes) {
+    boolean isStepDue =
+        earlyFsyncsPerFile > 0
+            && writtenBytes.addAndGet(bytes) >= options.fileBytes() / STEPS_PER_FILE;
+    if (position == 0) {
+      hasBegunFile.set(true);
+    }
+    if (position == 0 || isStepDue) {
+      work.wake();
+    }
   }
 
   /** Waits until the journal may have space again. Returns false if the journal has ended. */
   boolean awaitSpace() {
     work.wake();
-    spaceFreed.pause(IDLE_NANOS);
+    spaceFreed.pause(CHECK_NANOS);
     return !spaceFreed.isClosed();
   }
 

@@ -23,19 +23,20 @@ public final class JournalledLog {
      */
     void onDurableInJournal(End end);
 
-    /** Asks the log to fsync its segments soon, because the journal needs the space. */
+    /** Asks the log to fsync its segments soon, if {@link #isFsyncRequested} still holds then. */
     void scheduleFsync();
   }
 
   final Uuid topicId;
   final String folder;
   final byte[] prefix;
+  final IdleLogs.History history = new IdleLogs.History();
 
   private volatile @Nullable Owner owner;
 
   /**
-   * The number of the log's newest journal entry, counted from 1. Written under the journal's
-   * monitor.
+   * The number of the log's newest journal entry, counted from 1. Written under the monitor of the
+   * round queue.
    */
   private volatile long newestEntry;
 
@@ -57,15 +58,15 @@ public final class JournalledLog {
    */
   private volatile long writtenEntry;
 
-  // The journal's monitor guards the following two fields.
+  // The monitor of the round queue guards the following two fields.
   private long fillingRound = -1;
   private JournalRound.@Nullable Part part;
 
   /**
-   * The number of the log's newest entry at the last idle check. Only the space manager's thread
-   * uses it.
+   * The number of the entry up to which the journal needs the log to be fsynced. Only the space
+   * manager's thread changes it.
    */
-  private long seenEntry;
+  private volatile long requestedEntry;
 
   JournalledLog(Uuid topicId, String folder) {
     this.topicId = topicId;
@@ -108,7 +109,8 @@ public final class JournalledLog {
   }
 
   /**
-   * Records that an entry of this log was added to a round. The caller holds the journal's monitor.
+   * Records that an entry of this log was added to a round. The caller holds the monitor of the
+   * round queue.
    */
   void onEntryAdded(JournalRound round, End end) {
     JournalRound.Part present = part;
@@ -144,14 +146,14 @@ public final class JournalledLog {
     return newestEntry > writtenEntry || newestRound >= oldestRound;
   }
 
-  /**
-   * Returns whether the log has entries that are not fsynced, and has received none since the
-   * previous call.
-   */
-  boolean pollIdle() {
-    long newest = newestEntry;
-    boolean isIdle = newest == seenEntry && !isFsynced(newest);
-    seenEntry = newest;
-    return isIdle;
+  void requestFsyncUpTo(long entry) {
+    if (entry > requestedEntry) {
+      requestedEntry = entry;
+    }
+  }
+
+  /** Returns whether the journal has requested an fsync that no completed fsync covers. */
+  public boolean isFsyncRequested() {
+    return !isFsynced(requestedEntry);
   }
 }

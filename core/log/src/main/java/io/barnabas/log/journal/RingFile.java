@@ -2,6 +2,7 @@ package io.barnabas.log.journal;
 
 import io.barnabas.world.WriteThroughFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 final class RingFile {
   private static final Logger LOG = LoggerFactory.getLogger(RingFile.class);
 
+  final Path path;
   final WriteThroughFile file;
   private final int bytes;
 
@@ -27,8 +29,10 @@ final class RingFile {
 
   private int position;
   private long firstRound;
+  private int entries;
 
-  RingFile(WriteThroughFile file, int bytes) {
+  RingFile(Path path, WriteThroughFile file, int bytes) {
+    this.path = path;
     this.file = file;
     this.bytes = bytes;
   }
@@ -39,6 +43,7 @@ final class RingFile {
   void beginReuse(long round) {
     position = 0;
     firstRound = round;
+    entries = 0;
   }
 
   long firstRound() {
@@ -66,6 +71,15 @@ final class RingFile {
     return bytes - WriteThroughFile.BLOCK_BYTES;
   }
 
+  /** Returns the number of entries that were written since the file was last reused. */
+  int entries() {
+    return entries;
+  }
+
+  void countEntries(int count) {
+    entries += count;
+  }
+
   void recordNewestEntry(JournalledLog log, long entry) {
     needed.put(log, entry);
   }
@@ -83,12 +97,41 @@ final class RingFile {
     return true;
   }
 
-  /** Returns the logs that must be fsynced before this file can be reused. */
-  List<JournalledLog> logsToFsync() {
-    return needed.entrySet().stream()
-        .filter(need -> !need.getKey().isFsynced(need.getValue()))
-        .map(Map.Entry::getKey)
-        .toList();
+  /** Returns how many logs must be fsynced before this file can be reused. */
+  int countLogsToFsync() {
+    needed.entrySet().removeIf(need -> need.getKey().isFsynced(need.getValue()));
+    return needed.size();
+  }
+
+  /**
+   * Marks the fsyncs of all logs that keep this file in use as requested, and adds the logs to a
+   * list.
+   */
+  void requestAllFsyncs(List<JournalledLog> logs) {
+    needed.forEach((log, entry) -> {
+      if (!log.isFsynced(entry)) {
+        log.requestFsyncUpTo(entry);
+        logs.add(log);
+      }
+    });
+  }
+
+  /**
+   * As {@link #requestAllFsyncs}, but skips the logs whose fsync is already requested, and stops
+   * when the list has the given size.
+   */
+  void requestFurtherFsyncs(List<JournalledLog> logs, int maxLogs) {
+    Iterator<Map.Entry<JournalledLog, Long>> each = needed.entrySet().iterator();
+    while (logs.size() < maxLogs && each.hasNext()) {
+      Map.Entry<JournalledLog, Long> need = each.next();
+      JournalledLog log = need.getKey();
+      if (log.isFsynced(need.getValue())) {
+        each.remove();
+      } else if (!log.isFsyncRequested()) {
+        log.requestFsyncUpTo(need.getValue());
+        logs.add(log);
+      }
+    }
   }
 
   void close() {

@@ -16,10 +16,10 @@
  * an invalidation marker for its entries is durable, so that a replay never overwrites newer
  * records.
  *
- * <p>Appending threads add entries to the current round under the journal's monitor. {@code
- * WriteTurns} lets one thread at a time write a round: an appending platform thread, or the
- * journal's writer thread. The thread of {@code JournalSpaceManager} creates files and requests
- * fsyncs of segments.
+ * <p>Appending threads add entries to the newest round of the {@code RoundQueue}. {@code
+ * WriteTurns} lets one thread at a time write a round: an appending platform thread, or one of the
+ * {@code WriterThreads}. The thread of {@code JournalSpaceManager} creates and deletes files, and
+ * requests fsyncs of segments.
  */
 @NullMarked
 package io.barnabas.log.journal;

@@ -107,6 +107,11 @@ public final class LogAppender {
       throws IOException {
     Appended appended;
     LogFlushes.FlushMethod way = LogFlushes.FlushMethod.SOME_TIME;
+    if (!context.fsynced()) {
+      // Only producers and fetchers wait. Other appends are few, and may come from a callback on
+      // the journal's own thread.
+      flushes.journal().awaitSpace(batches.remaining());
+    }
     log.lock.lock();
     try {
       lifecycle.checkUsable();

@@ -6,6 +6,7 @@ import io.barnabas.log.journal.JournalledLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -88,6 +89,14 @@ final class LogJournal {
     private final AtomicReference<Flusher.FlushState> turn =
         new AtomicReference<>(Flusher.FlushState.NONE);
 
+    /** Whether the log needs an fsync even if the journal does not. */
+    private final AtomicBoolean hasReachedLimit = new AtomicBoolean();
+
+    void onLimitReached() {
+      hasReachedLimit.set(true);
+      scheduleFsync();
+    }
+
     @Override
     public void onDurableInJournal(JournalledLog.End end) {
       flushes.onDurableInJournal(end);
@@ -107,8 +116,25 @@ final class LogJournal {
 
     @Override
     public void flush() {
-      flushes.flushUnlessBusy();
+      // The journal repeats its request while an fsync runs. That must not cause a second one.
+      if (hasReachedLimit.getAndSet(false) || entries.isFsyncRequested()) {
+        flushes.flushUnlessBusy();
+      }
     }
+  }
+
+  /**
+   * Waits until the journal has space for an append of this size, if the append may use the
+   * journal. The caller holds none of the log's locks.
+   */
+  void awaitSpace(int bytes) {
+    if (bytes <= MAX_WAITING_BYTES && usesJournal()) {
+      journal.awaitSpace();
+    }
+  }
+
+  private boolean usesJournal() {
+    return !isCopy && log.config().flushMessages() == 1;
   }
 
   /**
@@ -123,7 +149,7 @@ final class LogJournal {
   boolean add(ByteBuffer batches, int position, long endOffset, boolean soon) {
     appendedBytes += batches.remaining();
     if (position == 0 && ++unsyncedSegments >= MAX_UNSYNCED_SEGMENTS) {
-      owner.scheduleFsync();
+      owner.onLimitReached();
     }
     if (segments.getAndClearUnsyncedTruncation()) {
       truncationBytes = appendedBytes;
@@ -137,7 +163,7 @@ final class LogJournal {
     unsyncedBytes += batches.remaining();
     if (isFsyncDue()) {
       unsyncedBytes = 0;
-      owner.scheduleFsync();
+      owner.onLimitReached();
     }
     return true;
   }
@@ -153,8 +179,7 @@ final class LogJournal {
   }
 
   private boolean offerToJournal(ByteBuffer batches, int position, long endOffset, boolean soon) {
-    return !isCopy
-        && log.config().flushMessages() == 1
+    return usesJournal()
         && !isBacklogged
         && durableBytes >= truncationBytes
         && appendedBytes - durableBytes <= MAX_WAITING_BYTES

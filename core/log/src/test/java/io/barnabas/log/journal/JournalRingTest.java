@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.world.WriteThroughFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ class JournalRingTest {
 
   private static RingFile file() {
     return new RingFile(
+        Path.of("journal"),
         new WriteThroughFile() {
           @Override
           public void write(ByteBuffer source, long position) {}
@@ -79,6 +81,18 @@ class JournalRingTest {
     return three.needsAnotherFile();
   }
 
+  @Test
+  void itDoesNotGrowToHoldMoreThanAMillionEntries() {
+    JournalRing large = new JournalRing(JournalOptions.ofBytes(JournalOptions.DEFAULT_BYTES));
+    assertThat(large.limitToFilesInUse(32)).isEqualTo(32);
+    assertThat(large.limitToFilesInUse(1_000)).isEqualTo(60);
+    RingFile file = file();
+    large.add(file);
+    assertThat(large.allocate(BLOCK, 1)).isPresent();
+    file.countEntries(100_000);
+    assertThat(large.limitToFilesInUse(32)).isEqualTo(10);
+  }
+
   /** A replay would still read it, so a log whose files change must not rely on its being free. */
   @Test
   void theOldestRoundIsThatOfTheDisk() {
@@ -88,7 +102,7 @@ class JournalRingTest {
     assertThat(write()).isTrue();
     assertThat(write()).isTrue();
     log.markFsynced(2);
-    assertThat(ring.logsToFsync()).isEmpty();
+    assertThat(ring.requestOverdueFsyncs()).isEmpty();
     assertThat(ring.oldestReplayedRound()).isEqualTo(1);
     assertThat(log.isInJournalSince(ring.oldestReplayedRound())).isTrue();
     assertThat(write()).isTrue();

@@ -22,7 +22,13 @@ class JournalSpaceManagerTest {
       JournalFiles files = new JournalFiles(disk, Path.of("/data"), options, 1);
       JournalSpaceManager keeper =
           new JournalSpaceManager(
-              world, 0, files, JournalMarker.NONE, new JournalRing(options), List::of, _ -> {});
+              world,
+              files,
+              JournalMarker.NONE,
+              new JournalRing(options),
+              List::of,
+              () -> {},
+              _ -> {});
       keeper.onLogFsynced();
       long begunNanos = world.clock().nanoTime();
       assertThat(keeper.awaitSpace()).isTrue();

@@ -50,6 +50,11 @@ public final class HeapAccount {
     return Runtime.getRuntime().maxMemory();
   }
 
+  /** Returns the maximum size of the heap that the shares divide. */
+  public long heapBytes() {
+    return heapBytes;
+  }
+
   /**
    * Sets aside the reserved part of every share of a node, and fixes the order of reports. A node
    * calls this before any share borrows. Repeating the call changes nothing.
