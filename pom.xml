@@ -35,6 +35,7 @@
     <module>broker/schemas</module>
     <module>broker/cluster</module>
     <module>broker/security</module>
+    <module>broker/plugins</module>
     <module>broker/diagnostics</module>
     <module>broker/balancer</module>
     <module>broker/server</module>
@@ -226,6 +227,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-plugins</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

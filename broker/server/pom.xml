@@ -92,6 +92,10 @@
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-plugins</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
       <artifactId>barnabas-diagnostics</artifactId>
     </dependency>
     <dependency>

@@ -12,6 +12,7 @@
   <properties>
     <!-- In every tier: the test JVMs are only clients, and would spend more on compiling than it saves. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <strimzi.version>0.18.1</strimzi.version>
   </properties>
   <dependencies>
     <dependency>
@@ -132,6 +133,150 @@
                   <artifactId>flink-sql-avro-confluent-registry</artifactId>
                   <version>2.2.0</version>
                   <outputDirectory>${project.build.directory}/flink</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <!-- Strimzi's plug-ins, with the libraries that their poms name. Their Jackson differs from Barnabas's. -->
+          <execution>
+            <id>plugins-strimzi</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/plugins/strimzi</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-common</artifactId>
+                  <version>${strimzi.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-client</artifactId>
+                  <version>${strimzi.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-server</artifactId>
+                  <version>${strimzi.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-server-plain</artifactId>
+                  <version>${strimzi.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-keycloak-authorizer</artifactId>
+                  <version>${strimzi.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.nimbusds</groupId>
+                  <artifactId>nimbus-jose-jwt</artifactId>
+                  <version>10.0.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.jayway.jsonpath</groupId>
+                  <artifactId>json-path</artifactId>
+                  <version>2.9.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>net.minidev</groupId>
+                  <artifactId>json-smart</artifactId>
+                  <version>2.5.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>net.minidev</groupId>
+                  <artifactId>accessors-smart</artifactId>
+                  <version>2.5.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>2.22.4</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>2.22.4</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-annotations</artifactId>
+                  <version>2.22</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <!-- The OPA authorizer, with the libraries that it expects on Kafka's class path. -->
+          <execution>
+            <id>plugins-opa</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/plugins/opa</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.openpolicyagent.kafka</groupId>
+                  <artifactId>opa-authorizer</artifactId>
+                  <version>1.5.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.guava</groupId>
+                  <artifactId>guava</artifactId>
+                  <version>30.1-jre</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.guava</groupId>
+                  <artifactId>failureaccess</artifactId>
+                  <version>1.0.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.scala-lang</groupId>
+                  <artifactId>scala-library</artifactId>
+                  <version>2.13.18</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.typesafe.scala-logging</groupId>
+                  <artifactId>scala-logging_2.13</artifactId>
+                  <version>3.9.6</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.module</groupId>
+                  <artifactId>jackson-module-scala_2.13</artifactId>
+                  <version>${jackson.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.thoughtworks.paranamer</groupId>
+                  <artifactId>paranamer</artifactId>
+                  <version>2.8.3</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <!-- What an installation gives to plug-ins from lib/takeover. -->
+          <execution>
+            <id>plugins-kafka-metadata</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/plugins/kafka-metadata</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-metadata</artifactId>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-server-common</artifactId>
+                  <version>${kafka.version}</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

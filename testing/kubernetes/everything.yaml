@@ -5,6 +5,7 @@ settings: {log.retention.bytes: 10737418240, auto.create.topics.enable: false, c
 env: [{name: KAFKA_OPTS, value: -Xss512k}]
 extraVolumes: [{name: store-ca, configMap: {name: store-ca}}]
 extraVolumeMounts: [{name: store-ca, mountPath: /etc/store-ca}]
+plugins: [{image: example.org/opa:1, directory: /jars}]
 storage: {className: fast}
 clients: {tls: true, authentication: true}
 external:

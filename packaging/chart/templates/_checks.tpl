@@ -11,6 +11,9 @@ internal.tls={{ .Values.internal.tls }},internal.secretName={{ .Values.internal.
 {{- if and .Values.schemaRegistry.enabled (not .Values.clients.authentication) -}}
 {{- fail "The schema registry takes only users of the cluster, so set clients.authentication." -}}
 {{- end -}}
+{{- if and .Values.acls.authorizer (not .Values.acls.enabled) -}}
+{{- fail "acls.authorizer would decide nothing, so set acls.enabled." -}}
+{{- end -}}
 {{- range $resource, $request := .Values.resources | default dict | dig "requests" dict -}}
 {{- $limit := get ($.Values.resources.limits | default dict) $resource -}}
 {{- if and $limit (gt (include "barnabas.quantity" $request | float64) (include "barnabas.quantity" $limit | float64)) -}}

@@ -40,7 +40,7 @@ ssl.truststore.type=PEM
 ssl.truststore.location=/etc/barnabas/tls/ca.crt
 {{- end }}
 {{- if .Values.acls.enabled }}
-authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+authorizer.class.name={{ .Values.acls.authorizer | default "org.apache.kafka.metadata.authorizer.StandardAuthorizer" }}
 super.users=User:node{{ range .Values.acls.superUsers }};User:{{ . }}{{ end }}
 {{- end }}
 {{- with .Values.tieredStorage }}

@@ -50,6 +50,18 @@ spec:
           labelSelector:
             matchLabels: {{- include "barnabas.nodeSelector" $ | nindent 14 }}
         {{- end }}
+      {{- with .Values.plugins }}
+      initContainers:
+        {{- range $index, $plugin := . }}
+        - name: plugin-{{ $index }}
+          image: {{ quote $plugin.image }}
+          command: [cp, -RLf, {{ printf "%s/." $plugin.directory | quote }}, /mnt/barnabas-plugins/{{ $index }}]
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          resources: {{ toJson $.Values.resources }}
+          volumeMounts: [{name: barnabas-plugins, mountPath: /mnt/barnabas-plugins}]
+        {{- end }}
+      {{- end }}
       containers:
         - name: barnabas
           {{- include "barnabas.container" . | nindent 10 }}
@@ -110,6 +122,9 @@ spec:
             - {name: kerberos, mountPath: /etc/barnabas/kerberos}
             - {name: kerberos, mountPath: /etc/krb5.conf, subPath: krb5.conf}
             {{- end }}
+            {{- if .Values.plugins }}
+            - {name: barnabas-plugins, mountPath: /opt/barnabas/plugins/chart, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -130,6 +145,9 @@ spec:
         {{- end }}
         {{- with (.Values.kerberos).secretName }}
         - {name: kerberos, secret: {secretName: {{ quote . }}, items: [{key: keytab, path: keytab}, {key: krb5.conf, path: krb5.conf}]}}
+        {{- end }}
+        {{- if .Values.plugins }}
+        - {name: barnabas-plugins, emptyDir: {}}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}

@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import static io.barnabas.api.SharedDeclarations.PLUGINS;
 import static io.barnabas.balancer.control.BalancerDeclarations.BALANCER;
 import static io.barnabas.coordinator.CoordinatorDeclarations.COORDINATOR_TIMERS;
 import static io.barnabas.log.settings.LogDeclarations.CHECKPOINTS;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.RsaJwkGenerator;
 import org.junit.jupiter.api.Tag;
@@ -337,6 +339,30 @@ class TaskFaultsTest {
       fails(TOKEN_KEYS, node.terminal(), file.toString());
       Files.writeString(file, keys);
       recovers(node);
+    }
+  }
+
+  /** A policy whose server is gone. */
+  public static final class BrokenPolicy implements CreateTopicPolicy {
+    @Override
+    public void configure(Map<String, ?> configs) {}
+
+    @Override
+    public void validate(RequestMetadata topic) {
+      throw new IllegalStateException("no catalog");
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void aPluginThrows() throws Exception {
+    try (ServedNode node =
+        start(Map.of("create.topic.policy.class.name", BrokenPolicy.class.getName()))) {
+      assertThat(node.terminal().run("topics create t").errors())
+          .contains("has failed, so nothing was changed");
+      fails(PLUGINS, node.terminal(), "threw java.lang.IllegalStateException: no catalog");
     }
   }
 

@@ -98,9 +98,9 @@ public final class ConsoleSettings {
   public static boolean logsJson(Map<String, String> given) {
     Map<String, String> resolved;
     try {
-      resolved = ConfigProviders.resolve(given);
+      resolved = ConfigProviders.resolveWithoutPlugins(given);
     } catch (SettingsException e) {
-      // The check of the settings reports this fault.
+      // The check of the settings reports a fault. A plug-in must not run before the log is set up.
       resolved = given;
     }
     return resolved.getOrDefault(LOG_FORMAT.name(), "").trim().equals(JSON);

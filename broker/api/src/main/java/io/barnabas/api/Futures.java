@@ -2,8 +2,10 @@ package io.barnabas.api;
 
 import io.barnabas.control.FutureFailures;
 import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.world.Clock;
+import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Defects;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +63,31 @@ public final class Futures {
           }
         });
     return limited;
+  }
+
+  /**
+   * Returns a future with the outcome of the given one, whose dependent stages may check the
+   * client's permissions. If such checks may wait, it completes on a new thread, and so keeps the
+   * thread of a controller, a coordinator or a connection to another node free.
+   */
+  public static <A> CompletableFuture<A> forAccessChecks(
+      Threads threads, Access access, CompletableFuture<A> future) {
+    if (!access.mayWait()) {
+      return future;
+    }
+    CompletableFuture<A> moved = new CompletableFuture<>();
+    var _ =
+        future.whenComplete((result, failure) ->
+            threads.startVirtual(
+                "barnabas-authorize",
+                () -> {
+                  if (failure == null) {
+                    moved.complete(result);
+                  } else {
+                    moved.completeExceptionally(failure);
+                  }
+                }));
+    return moved;
   }
 
   /** Responds to a call with the future's result, or with the error for its failure. */

@@ -2,6 +2,7 @@ package io.barnabas.api;
 
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.Command;
+import io.barnabas.net.Access;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,14 @@ public final class MetadataWriter {
     this.world = world;
     this.controller = controller;
     this.reconciled = reconciled;
+  }
+
+  /**
+   * Moves the stages that check permissions off the controller's thread; see {@link
+   * Futures#forAccessChecks}.
+   */
+  public <A> CompletableFuture<A> forAccessChecks(Access access, CompletableFuture<A> outcome) {
+    return Futures.forAccessChecks(world.threads(), access, outcome);
   }
 
   /**

@@ -1,11 +1,13 @@
 package io.barnabas.api;
 
 import io.barnabas.world.heap.HeapShare;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.Retries;
 
 /**
- * Declares the heap shares that cannot be declared by their owners. Tiered storage needs the limit
- * of the groups' share and may not import that feature. The console depends on the server, so the
- * server's catalog cannot import the console.
+ * Declares the heap shares and tasks that cannot be declared by their owners. Tiered storage needs
+ * the limit of the groups' share and may not import that feature. The console depends on the
+ * server, so the server's catalog cannot import the console.
  */
 public final class SharedDeclarations {
   public static final HeapShare GROUPS =
@@ -34,6 +36,18 @@ public final class SharedDeclarations {
           .holdsUpClientsAtLimit(
               "Further requests wait, or get HTTP status 503. Records whose schema does not fit"
                   + " stay bytes.");
+
+  /** Declared here, so that a node without plug-ins loads no class of their module. */
+  public static final BackgroundTask PLUGINS =
+      BackgroundTask.named(
+              "PLUGINS",
+              Retries.whileDue(0, 60),
+              "runs the plug-ins, and notes calls that throw, are slow or do not return")
+          .whileFailing(
+              "The requests that need the plug-in are delayed or fail, and clients try again."
+                  + " Nothing is allowed without its verdict.",
+              "Check the server that the plug-in asks, and see the node's log output. Restart the"
+                  + " node if a call never returns.");
 
   private SharedDeclarations() {}
 }

@@ -3,7 +3,9 @@ package io.barnabas.groups;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Handler;
 import io.barnabas.control.identity.NewIds;
+import io.barnabas.groups.consumer.ConsumerGroup;
 import io.barnabas.groups.consumer.RegexSearch;
+import io.barnabas.groups.consumer.VisibleTopics;
 import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.groups.state.RegexMatches;
 import io.barnabas.metadata.ClusterImage;
@@ -76,13 +78,22 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
     }
     ClusterImage image = images.get();
     Access access = call.access();
-    Predicate<String> isVisible = topic -> AccessChecks.showsTopic(access, topic);
+    CompletableFuture<Optional<RegexMatches>> found =
+        findRegexMatches(request, call.version(), image);
+    Predicate<String> byAccess = topic -> AccessChecks.showsTopic(access, topic);
+    Predicate<String> isVisible =
+        access.mayWait() ? askInAdvance(request.groupId(), found, image, byAccess) : byAccess;
+    if (access.failure().isPresent()) {
+      // The topics without a verdict must not be taken out of the group's subscription.
+      call.respond(refusal(Errors.COORDINATOR_NOT_AVAILABLE));
+      return;
+    }
     GroupCommand.Client client = Groups.client(call);
     String uniquePart = NewIds.generate(world.randomness()).toString();
     CompletableFuture<Submitted> submitted =
         submitInMemberOrder(
             new Member(request.groupId(), request.memberId()),
-            findRegexMatches(request, call.version(), image, isVisible),
+            found.thenApply(all -> all.map(matches -> matches.visible(isVisible))),
             matches ->
                 new Submitted(
                     groups
@@ -141,18 +152,37 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
   }
 
   private CompletableFuture<Optional<RegexMatches>> findRegexMatches(
-      ConsumerGroupHeartbeatRequestData request,
-      int version,
-      ClusterImage image,
-      Predicate<String> isVisible) {
+      ConsumerGroupHeartbeatRequestData request, int version, ClusterImage image) {
     try {
-      return groups
-          .read(request.groupId(), state -> search.matches(request, version, state, image))
-          .thenApply(found -> found.map(matches -> matches.visible(isVisible)));
+      return groups.read(
+          request.groupId(), state -> search.matches(request, version, state, image));
     } catch (ApiException e) {
       // This node does not coordinate the group now. The command's response will say so.
       return CompletableFuture.completedFuture(Optional.empty());
     }
+  }
+
+  /**
+   * Waits for the search, and then for an authorizer plug-in's verdicts on the topics that matter.
+   */
+  private Predicate<String> askInAdvance(
+      String groupId,
+      CompletableFuture<Optional<RegexMatches>> found,
+      ClusterImage image,
+      Predicate<String> isVisible) {
+    Optional<ConsumerGroup> group;
+    try {
+      group =
+          groups
+              .coordinator()
+              .readNewest(groupId, state -> state.group(groupId, ConsumerGroup.class));
+    } catch (ApiException e) {
+      // This node does not coordinate the group now. The command's response will say so.
+      group = Optional.empty();
+    }
+    // A failed search fails the heartbeat when it is submitted.
+    return VisibleTopics.askInAdvance(
+        group, found.exceptionally(_ -> Optional.empty()).join(), image, isVisible);
   }
 
   private static ApiMessage refusal(Errors error) {

@@ -107,7 +107,7 @@ public final class GroupsFeature implements Feature {
         Route.local(new LeaveGroupHandler(groups)),
         Route.local(new ConsumerGroupHeartbeatHandler(world, images, settings, groups)),
         Route.local(new ConsumerGroupDescribeHandler(images, settings, groups)),
-        Route.local(new StreamsGroupHeartbeatHandler(images, client, groups)),
+        Route.local(new StreamsGroupHeartbeatHandler(world.threads(), images, client, groups)),
         Route.local(new StreamsGroupDescribeHandler(images, groups)),
         Route.local(new StreamsGroupTopologyDescriptionUpdateHandler(images, groups)),
         Route.local(new DescribeGroupsHandler(groups)),

@@ -1,6 +1,7 @@
 package io.barnabas.groups;
 
 import io.barnabas.api.AccessChecks;
+import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.groups.state.GroupCommand;
@@ -12,6 +13,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.Features;
 import io.barnabas.net.Call;
+import io.barnabas.world.Threads;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -34,13 +36,15 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRequestData> {
   private static final int FIRST_WITH_DESCRIPTION = 1;
 
+  private final Threads threads;
   private final Supplier<ClusterImage> images;
   private final Groups groups;
   private final StreamsTopics topics;
 
   StreamsGroupHeartbeatHandler(
-      Supplier<ClusterImage> images, InternalClient client, Groups groups) {
+      Threads threads, Supplier<ClusterImage> images, InternalClient client, Groups groups) {
     super(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 1);
+    this.threads = threads;
     this.images = images;
     this.groups = groups;
     topics = new StreamsTopics(client);
@@ -62,9 +66,13 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
             && TopologyDescriptions.areStored(images.get());
     groups.<StreamsGroupHeartbeatResponseData>respond(
         call,
-        groups
-            .coordinator()
-            .<StreamsResult>submit(request.groupId(), command, call.client().heapLimitKey())
+        Futures.forAccessChecks(
+                threads,
+                call.access(),
+                groups
+                    .coordinator()
+                    .<StreamsResult>submit(
+                        request.groupId(), command, call.client().heapLimitKey()))
             .thenApply(result -> topics.createMissingTopics(request.groupId(), result, call)),
         response -> response.setTopologyDescriptionRequired(asks && runsTopology(response)),
         error -> StreamsResult.refusal(error, error.message()).response());

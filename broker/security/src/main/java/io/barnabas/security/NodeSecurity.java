@@ -7,6 +7,8 @@ import io.barnabas.api.StartupException;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.login.SaslLogins;
+import io.barnabas.api.plugins.AuthorizerPlugin;
+import io.barnabas.api.plugins.Plugins;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
@@ -17,6 +19,7 @@ import io.barnabas.net.server.BoundListeners;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.security.acl.AclAdmission;
+import io.barnabas.security.acl.PluginAdmission;
 import io.barnabas.security.controller.ControllerPort;
 import io.barnabas.security.credentials.InitialUsers;
 import io.barnabas.security.credentials.KerberosLogins;
@@ -25,6 +28,7 @@ import io.barnabas.security.handlers.SecurityFeature;
 import io.barnabas.security.listeners.CertificateReloader;
 import io.barnabas.security.listeners.ListenerBinder;
 import io.barnabas.security.listeners.ListenerNetworks;
+import io.barnabas.security.listeners.SecurityPlugins;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RareLog;
@@ -51,7 +55,9 @@ public final class NodeSecurity {
 
   private final World world;
   private final NodeSettings settings;
-  private final AclAdmission admission;
+  private final AclAdmission acls;
+  private final Admission admission;
+  private final Optional<AuthorizerPlugin> authorizer;
   private final StoredCredentials credentials = new StoredCredentials();
   private final ListenerNetworks networks;
   private final KerberosLogins kerberos;
@@ -69,24 +75,39 @@ public final class NodeSecurity {
       NodeSettings settings,
       Optional<ControllerPort> port,
       AuditTrail audit,
+      Optional<Plugins> plugins,
       Lifecycle lifecycle)
       throws StartupException {
     this.world = world;
     this.settings = settings;
     failedLogins = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), MAX_LOGGED_LOGINS);
     port.ifPresent(each -> lifecycle.add("The controller listener", each));
-    admission = new AclAdmission(settings, world, audit);
+    acls = new AclAdmission(settings, world, audit);
+    Optional<SecurityPlugins> ofListeners = Optional.empty();
+    if (plugins.isPresent()) {
+      ofListeners = Optional.of(new SecurityPlugins(world.clock(), settings, plugins.get()));
+      authorizer = plugins.get().loadAuthorizer();
+      admission = new PluginAdmission(acls, authorizer, ofListeners.get(), audit);
+    } else {
+      authorizer = Optional.empty();
+      admission = acls;
+    }
     SecurityGaps.find(settings).forEach(LOG::warn);
     networks = ListenerNetworks.of(world, settings, port);
     kerberos = new KerberosLogins(world, settings, networks.identities());
     lifecycle.add("The Kerberos logins", kerberos).start();
+    if (ofListeners.isPresent()) {
+      ofListeners.get().logIn(networks.identities());
+    }
     lifecycle.add("The reload of certificates", new CertificateReloader(world, settings, networks));
     listeners =
-        lifecycle.add("The listeners", ListenerBinder.bind(world, settings, networks, credentials));
+        lifecycle.add(
+            "The listeners",
+            ListenerBinder.bind(world, settings, networks, credentials, ofListeners));
     lifecycle.add("The keys of token issuers", networks.issuers().start());
   }
 
-  /** Returns the component that authorizes each request by the ACLs. */
+  /** Returns the component that authorizes each request by the ACLs or a plug-in. */
   public Admission admission() {
     return admission;
   }
@@ -145,7 +166,7 @@ public final class NodeSecurity {
 
   /** Starts reading ACLs and the controllers' addresses from the current metadata image. */
   public void follow(Supplier<ClusterImage> images) {
-    admission.follow(images);
+    acls.follow(images);
     networks.port().ifPresent(port -> port.follow(images));
   }
 
@@ -154,6 +175,7 @@ public final class NodeSecurity {
    * accepted once it has started.
    */
   public Feature feature(Controller controller, MetadataWriter writer, AuditLog audit) {
-    return new SecurityFeature(world, settings, controller, writer, audit, credentials);
+    return new SecurityFeature(
+        world, settings, controller, writer, audit, credentials, authorizer, endpoints());
   }
 }

@@ -7,6 +7,7 @@ import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.forwarding.Forwarder;
 import io.barnabas.api.pipeline.RequestPipeline;
+import io.barnabas.api.plugins.Plugins;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.control.Controller;
 import io.barnabas.control.identity.NewIds;
@@ -21,6 +22,7 @@ import io.barnabas.metadata.Features;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.net.server.ClientServer;
+import io.barnabas.plugins.NodePlugins;
 import io.barnabas.records.produce.StuckAppends;
 import io.barnabas.records.replication.PeerLinks;
 import io.barnabas.replica.link.ReplicaLinks;
@@ -38,6 +40,7 @@ import io.barnabas.server.membership.OlderMetadata;
 import io.barnabas.server.membership.StandaloneBroker;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.PluginSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.tiering.s3.StoreSettings;
 import io.barnabas.world.World;
@@ -170,8 +173,9 @@ public final class Node implements AutoCloseable {
     world.tasks().reportInOrder(NodeCatalog.TASKS);
     AuditTrail trail = AuditFeature.newTrail(world, settings);
     // Ports and certificates come first, so that a failure there leaves new directories empty.
+    Optional<Plugins> plugins = openPlugins();
     var security =
-        new NodeSecurity(world, settings, quorums.port(world, settings), trail, lifecycle);
+        new NodeSecurity(world, settings, quorums.port(world, settings), trail, plugins, lifecycle);
     var progress = new StartProgress(world, settings, watch);
     ClientServer server = progress.startEarlyServer(security.listeners(), security.admission());
     lifecycle.add("The early server", server);
@@ -205,7 +209,7 @@ public final class Node implements AutoCloseable {
                 trail,
                 pipeline,
                 sessions.map(MemberSessions::requests))
-            .start(lifecycle, server, watch);
+            .start(lifecycle, server, watch, plugins);
     reconciler.release();
 
     // Until the broker has registered, the image describes its previous run. So the node may
@@ -228,6 +232,16 @@ public final class Node implements AutoCloseable {
     watch.publishServing(ready);
     progress.logEnd(ready, replicas);
     return new Running(base, replicas, pipeline, features.diagnostics(), membership, ready);
+  }
+
+  private boolean hasPlugins() {
+    return !settings.part(PluginSettings.class).classes().isEmpty();
+  }
+
+  private Optional<Plugins> openPlugins() throws SettingsException {
+    return hasPlugins()
+        ? Optional.of(lifecycle.add("The plug-ins", NodePlugins.open(world, settings)))
+        : Optional.empty();
   }
 
   /**
@@ -327,13 +341,15 @@ public final class Node implements AutoCloseable {
       return Optional.empty();
     }
     World amongNodes = base.security().interNodeWorld();
+    Peers usual = forwardingPeers(amongNodes, "barnabas-forward-");
     return Optional.of(
         new Forwarder(
             amongNodes,
             base.controller(),
             new Forwarder.Connections(
-                forwardingPeers(amongNodes, "barnabas-forward-"),
-                forwardingPeers(amongNodes, "barnabas-forward-slow-")),
+                usual,
+                forwardingPeers(amongNodes, "barnabas-forward-slow-"),
+                hasPlugins() ? forwardingPeers(amongNodes, "barnabas-forward-clients-") : usual),
             nodeId(),
             settings.cluster().interBrokerListener(),
             base.security().admission()));

@@ -16,6 +16,7 @@ import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.mirror.control.MirrorDeclarations;
 import io.barnabas.mirror.source.MirrorSettings;
 import io.barnabas.net.NetworkDeclarations;
+import io.barnabas.plugins.PluginJars;
 import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.quorum.QuorumDeclarations;
@@ -47,7 +48,9 @@ import java.util.List;
 public final class NodeCatalog {
   /** Parses and describes the settings of a node. */
   public static final SettingCatalog SETTINGS =
-      SettingCatalog.of(
+      SettingCatalog.withPlugins(
+          // A reference to the constructor would load its class also on a node without plug-ins.
+          () -> new PluginJars(),
           // Must precede the group settings, whose checks use the bounds of share groups.
           ShareSettings.ALL,
           ConnectionSettings.ALL,
@@ -156,6 +159,7 @@ public final class NodeCatalog {
           NetworkDeclarations.CERTIFICATES,
           NetworkDeclarations.TOKEN_KEYS,
           NetworkDeclarations.KERBEROS_TICKETS,
+          SharedDeclarations.PLUGINS,
           ServerDeclarations.HOST_LOOKUPS,
           ServerDeclarations.AUDIT_TOPIC);
 

@@ -8,6 +8,8 @@ import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.pipeline.RequestPipeline;
+import io.barnabas.api.plugins.Plugins;
+import io.barnabas.api.plugins.Policies;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.balancer.BalancerFeature;
@@ -82,13 +84,16 @@ record NodeFeatures(
   record Started(List<Feature> all, QueuesFeature queues, DiagnosticsFeature diagnostics) {}
 
   /** Builds all features, then starts them in the order of the list. */
-  Started start(Lifecycle lifecycle, ClientServer server, NodeWatch watch) throws StartupException {
+  Started start(
+      Lifecycle lifecycle, ClientServer server, NodeWatch watch, Optional<Plugins> plugins)
+      throws StartupException {
     NodeSettings settings = live.atStart();
     InternalClient client = client(settings);
     int nodeId = settings.nodeId();
     Supplier<ClusterImage> images = controller::image;
     replicas.useReadBarrier(controller::readBarrier);
     MetadataWriter writer = writer();
+    Optional<Policies> policies = loadPolicies(plugins);
     TransactionCoordinators coordinators = new TransactionCoordinators(images, client);
     lifecycle.add("The connections to coordinators", coordinators);
     TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
@@ -114,11 +119,11 @@ record NodeFeatures(
         List.of(
             new RecordsFeature(world, images, replicas, quotas, verifier, limits, schemas),
             new DiscoveryFeature(settings, images, replicas, client, SharePartitionKey::canonical),
-            new TopicsFeature(world.randomness(), live, images, writer, quotas),
+            new TopicsFeature(world.randomness(), live, images, writer, quotas, policies),
             new PartitionsFeature(world, settings, controller, writer, replicaEnds()),
             new ElectionReports(nodeId, images, replicas, replicaEnds()),
             new LogDirsFeature(world.disk(), live, images, replicas, directories),
-            configs(writer, client, lifecycle),
+            configs(writer, client, policies, lifecycle),
             new QuorumFeature(world, settings, controller, members),
             new TelemetryFeature(world, settings, images, watch.clientMetrics()),
             security.feature(controller, writer, audit),
@@ -157,6 +162,12 @@ record NodeFeatures(
     return new Started(features, queues, diagnostics);
   }
 
+  private Optional<Policies> loadPolicies(Optional<Plugins> plugins) throws StartupException {
+    return plugins.isPresent()
+        ? plugins.get().loadPolicies(name -> pipeline.topic(name).isPresent())
+        : Optional.empty();
+  }
+
   private MetadataWriter writer() {
     return new MetadataWriter(
         world, controller, () -> replicas.whenReconciled(DiskHealth.HUNG_NANOS));
@@ -167,11 +178,19 @@ record NodeFeatures(
   }
 
   private ConfigsFeature configs(
-      MetadataWriter writer, InternalClient client, Lifecycle lifecycle) {
+      MetadataWriter writer,
+      InternalClient client,
+      Optional<Policies> policies,
+      Lifecycle lifecycle) {
     ShareGroupTopics topics = new ShareGroupTopics(controller::image, client);
     lifecycle.add("The look-ups of share groups' topics", topics);
     return new ConfigsFeature(
-        live, controller::image, writer, live.atStart()::hasTlsValue, topics::topicsOfGroup);
+        live,
+        controller::image,
+        writer,
+        live.atStart()::hasTlsValue,
+        topics::topicsOfGroup,
+        policies);
   }
 
   private Optional<SchemaRegistry> registry(InternalClient client, Lifecycle lifecycle)

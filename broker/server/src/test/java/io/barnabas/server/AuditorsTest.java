@@ -130,7 +130,9 @@ class AuditorsTest {
                   node.controller(),
                   node.writer(),
                   new AuditLog(node.world().clock(), new AuditTrail(node.world(), 1, false)),
-                  new StoredCredentials()));
+                  new StoredCredentials(),
+                  Optional.empty(),
+                  List.of()));
           body.run(node);
         });
   }

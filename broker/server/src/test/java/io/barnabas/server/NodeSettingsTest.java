@@ -95,9 +95,9 @@ class NodeSettingsTest {
       value = {
         "num.io.threads                 | many                    | the setting num.io.threads",
         "num.io.threads                 | 0                       | must be in 1..",
-        "authorizer.class.name          | Own                     | StandardAuthorizer",
-        "listeners                      | SASL_PLAINTEXT://h:9092 | set sasl.enabled.mechanisms",
-        "authorizer.class               | Standard                | No other classes",
+        "authorizer.class.name          | Own                     | none of the",
+        "listeners                      | SASL_PLAINTEXT://h:9092 | in sasl.enabled.mechanisms",
+        "authorizer.class               | Standard                | Only an author",
         "controller.quorum.bootstrap.servers | 1@one:9093 | must be like host:port",
         "node.id                        | '7\u00A0'              | an invisible character",
         "node.id                        | '\"7\"'                 | quotation marks",

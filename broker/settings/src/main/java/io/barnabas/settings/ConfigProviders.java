@@ -3,9 +3,13 @@ package io.barnabas.settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigTransformer;
 import org.apache.kafka.common.config.provider.ConfigProvider;
@@ -27,11 +31,23 @@ public final class ConfigProviders {
   private ConfigProviders() {}
 
   /**
+   * Resolves the placeholders without running a plug-in.
+   *
+   * @throws SettingsException if a value cannot be had, or a provider is not one of Kafka's own
+   */
+  public static Map<String, String> resolveWithoutPlugins(Map<String, String> given)
+      throws SettingsException {
+    return resolve(given, Optional.empty());
+  }
+
+  /**
    * The settings with the values in place of their placeholders.
    *
+   * @param files empty if only Kafka's own providers may run
    * @throws SettingsException if a value cannot be had, or a provider is not known
    */
-  public static Map<String, String> resolve(Map<String, String> given) throws SettingsException {
+  static Map<String, String> resolve(
+      Map<String, String> given, Optional<Supplier<PluginFiles>> files) throws SettingsException {
     String names = given.getOrDefault(NAMES, "");
     if (names.isBlank()) {
       return given;
@@ -39,7 +55,10 @@ public final class ConfigProviders {
     Map<String, ConfigProvider> providers = new HashMap<>();
     try {
       for (String name : names.split(",", -1)) {
-        providers.put(name.trim(), provider(given, NAMES + "." + name.trim()));
+        String prefix = NAMES + "." + name.trim();
+        ConfigProvider provider = create(given, prefix, files);
+        providers.put(name.trim(), provider);
+        provider.configure(parameters(given, prefix));
       }
       Map<String, String> resolved = new ConfigTransformer(providers).transform(given).data();
       for (Map.Entry<String, String> setting : resolved.entrySet()) {
@@ -55,12 +74,14 @@ public final class ConfigProviders {
 
   /**
    * Resolves one placeholder that a client has chosen. The provider must be restricted by
-   * allowed.paths or allowlist.pattern, so that clients cannot read arbitrary files or variables.
+   * allowed.paths or allowlist.pattern, so that clients cannot read arbitrary files or variables. A
+   * plug-in has no such limit, so clients cannot use one.
    */
   static String lookUp(Map<String, String> given, String name, String placeholder)
       throws SettingsException {
     String prefix = NAMES + "." + name;
-    try (ConfigProvider provider = provider(given, prefix)) {
+    try (ConfigProvider provider = create(given, prefix, Optional.empty())) {
+      provider.configure(parameters(given, prefix));
       String limit =
           prefix
               + PARAMETER
@@ -80,28 +101,40 @@ public final class ConfigProviders {
     }
   }
 
-  private static ConfigProvider provider(Map<String, String> given, String prefix)
+  private static ConfigProvider create(
+      Map<String, String> given, String prefix, Optional<Supplier<PluginFiles>> files)
       throws SettingsException {
     String name = given.getOrDefault(prefix + CLASS, "").trim();
-    ConfigProvider provider =
-        switch (name.substring(name.lastIndexOf('.') + 1)) {
-          case "FileConfigProvider" -> new FileConfigProvider();
-          case "DirectoryConfigProvider" -> new DirectoryConfigProvider();
-          case "EnvVarConfigProvider" -> new EnvVarConfigProvider();
-          default ->
-              throw new SettingsException(
-                  ("The setting %s must be FileConfigProvider, DirectoryConfigProvider or"
-                          + " EnvVarConfigProvider of org.apache.kafka.common.config.provider.")
-                      .formatted(prefix + CLASS));
-        };
+    boolean isKafkas = name.startsWith("org.apache.kafka.") || !name.contains(".");
+    if (!isKafkas && files.isPresent()) {
+      List<String> path =
+          Stream.of(given.getOrDefault(PluginSettings.PATH.name(), "").split(",", -1))
+              .map(String::trim)
+              .toList();
+      var named =
+          new PluginSettings.NamedClass(prefix + CLASS, name, ConfigProvider.class.getName());
+      return files.get().get().newConfigProvider(path, named);
+    }
+    return switch (isKafkas ? name.substring(name.lastIndexOf('.') + 1) : name) {
+      case "FileConfigProvider" -> new FileConfigProvider();
+      case "DirectoryConfigProvider" -> new DirectoryConfigProvider();
+      case "EnvVarConfigProvider" -> new EnvVarConfigProvider();
+      default ->
+          throw new SettingsException(
+              ("The setting %s must be FileConfigProvider, DirectoryConfigProvider or"
+                      + " EnvVarConfigProvider of org.apache.kafka.common.config.provider%s.")
+                  .formatted(prefix + CLASS, files.isPresent() ? ", or a plug-in's class" : ""));
+    };
+  }
+
+  private static Map<String, String> parameters(Map<String, String> given, String prefix) {
     Map<String, String> parameters = new HashMap<>();
     given.forEach((setting, value) -> {
       if (setting.startsWith(prefix + PARAMETER)) {
         parameters.put(setting.substring(prefix.length() + PARAMETER.length()), value);
       }
     });
-    provider.configure(parameters);
-    return provider;
+    return parameters;
   }
 
   /**

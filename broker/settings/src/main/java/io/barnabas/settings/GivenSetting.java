@@ -13,6 +13,8 @@ public record GivenSetting(String name, Use use, String sentence) {
     IN_USE,
     /** The setting is an alias of another setting, and takes effect as that one. */
     OTHER_NAME,
+    /** Barnabas does not know the name, and passes the setting to the node's plug-ins. */
+    FOR_PLUGINS,
     /** The setting only tunes Apache Kafka, and has no effect in Barnabas. */
     WITHOUT_EFFECT,
     /** The setting belongs to an old release or an extension, or asks for the default behaviour. */

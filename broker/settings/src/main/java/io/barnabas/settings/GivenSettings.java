@@ -63,6 +63,38 @@ final class GivenSettings {
     return ofProviders;
   }
 
+  /** Returns all given settings, with their placeholders resolved. */
+  Map<String, String> asGiven() {
+    return given;
+  }
+
+  /** Changes the classification of a setting that is in use, given by its declared name. */
+  void reclassify(String declaredName, Use use, String sentence) {
+    sorted.computeIfPresent(
+        written.getOrDefault(declaredName, declaredName),
+        (name, before) ->
+            before.use() == Use.IN_USE || before.use() == Use.OTHER_NAME
+                ? new GivenSetting(name, use, sentence)
+                : before);
+  }
+
+  /**
+   * Reclassifies the settings that a plug-in may read. A name that is close to a known one stays
+   * unknown, because it is more likely a typo.
+   */
+  void passUnknownSettingsToPlugins(boolean hasAuthorizer) {
+    Set<String> known = knownNames();
+    sorted.replaceAll((name, setting) -> {
+      boolean isCandidate =
+          setting.use() == Use.UNKNOWN
+              ? catalog.isPrintable(name) && ListenerSetting.parse(catalog, name).isEmpty()
+              : hasAuthorizer && setting.sentence().equals(MissingFeatures.AUTHORIZER);
+      return isCandidate && SimilarName.of(name, known).isEmpty()
+          ? new GivenSetting(name, Use.FOR_PLUGINS, "")
+          : setting;
+    });
+  }
+
   /** Returns the classification of every given setting, sorted by name. */
   List<GivenSetting> all() {
     return List.copyOf(sorted.values());
@@ -176,9 +208,13 @@ final class GivenSettings {
       return "This is no setting. If it continues a value, end the line before it with a"
           + " backslash.";
     }
+    return SimilarName.unknownSettingMessage(name, knownNames());
+  }
+
+  private Set<String> knownNames() {
     Set<String> known = new TreeSet<>();
     catalog.withKafkaOnly().forEach(setting -> known.add(setting.name()));
-    return SimilarName.unknownSettingMessage(name, known);
+    return known;
   }
 
   private GivenSetting classifyDeclared(

@@ -25,13 +25,6 @@ public final class KafkaOnly {
   private static final String EMPTY = "\"\"";
   private static final String UNBOUNDED = "*";
 
-  /**
-   * The class that Kafka's default validator delegates to for signed tokens. It is accepted as a
-   * value, because a node validates such tokens itself.
-   */
-  private static final String OWN_VALIDATOR =
-      "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator";
-
   private final Map<String, Setting<?>> settings = new HashMap<>();
   private final Map<String, Section> sections = new HashMap<>();
   private final Declarations declarations;
@@ -116,7 +109,7 @@ public final class KafkaOnly {
               value instanceof Password password
                   ? password.value()
                   : value == null ? "" : String.valueOf(ConfigDef.convertToString(value, type));
-          if (!text.isBlank() && !text.equals(neutral) && !text.equals(OWN_VALIDATOR)) {
+          if (!text.isBlank() && !text.equals(neutral)) {
             throw new ConfigException(name + ": " + sentence);
           }
         },

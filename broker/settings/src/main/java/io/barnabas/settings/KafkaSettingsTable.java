@@ -132,9 +132,6 @@ final class KafkaSettingsTable {
       replica.socket.receive.buffer.bytes INT 65536 *
       replica.socket.timeout.ms INT 30000 *
       request.timeout.ms INT 30000 *
-      sasl.client.callback.handler.class CLASS - *
-      sasl.login.callback.handler.class CLASS - *
-      sasl.login.class CLASS - *
       sasl.login.connect.timeout.ms INT - *
       sasl.login.read.timeout.ms INT - *
       sasl.login.refresh.buffer.seconds SHORT 300 * live
@@ -191,28 +188,7 @@ final class KafkaSettingsTable {
   static final List<Section> SECTIONS =
       List.of(
           new Section(false, "It changes nothing here.", TUNING),
-          new Section(
-              true,
-              MissingFeatures.ACCESS,
-              """
-              principal.builder.class CLASS \
-                  org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder * live
-              """),
-          new Section(
-              true,
-              MissingFeatures.SASL,
-              """
-              sasl.oauthbearer.jwt.validator.class CLASS \
-                  org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator *
-              """),
           new Section(true, MissingFeatures.QUOTAS, "client.quota.callback.class CLASS - *"),
-          new Section(
-              true,
-              MissingFeatures.POLICIES,
-              """
-              alter.config.policy.class.name CLASS - *
-              create.topic.policy.class.name CLASS - *
-              """),
           new Section(
               true,
               MissingFeatures.METRICS,

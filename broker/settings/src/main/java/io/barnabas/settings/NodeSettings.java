@@ -31,7 +31,7 @@ public final class NodeSettings {
                   + "org.apache.kafka.common.config.provider.FileConfigProvider,"
                   + " ${file:/run/secrets.properties:admin} stands for the value admin in that"
                   + " file. DirectoryConfigProvider takes a whole file, EnvVarConfigProvider a"
-                  + " variable of the environment.");
+                  + " variable of the environment. Any other class is a plug-in.");
   static final Setting<Integer> NODE_ID =
       DECLARE.ofInt("node.id", 1, atLeast(0)).alias("broker.id").doc(HIGH, "The id of this node.");
   private static final Setting<String> CLUSTER_ID =
@@ -52,6 +52,7 @@ public final class NodeSettings {
   private final Values values;
   private final Map<String, String> kafkaOnly;
   private final Map<String, String> ofProviders;
+  private final Map<String, String> originals;
   private final List<GivenSetting> verdicts;
   private final Map<Class<?>, Object> parts;
   private final int nodeId;
@@ -64,6 +65,7 @@ public final class NodeSettings {
     this.parts = Map.copyOf(parts);
     kafkaOnly = Map.copyOf(given.kafkaOnly());
     ofProviders = Map.copyOf(given.ofProviders());
+    originals = Map.copyOf(given.asGiven());
     verdicts = given.all();
     nodeId = values.get(NODE_ID);
     topicDefaults = Collections.unmodifiableMap(findTopicDefaults());
@@ -94,6 +96,13 @@ public final class NodeSettings {
   /** Returns how the node treats each setting that the operator has given, sorted by name. */
   public List<GivenSetting> given() {
     return verdicts;
+  }
+
+  /**
+   * Returns all given settings as text, also the unknown ones, with their placeholders resolved.
+   */
+  public Map<String, String> originals() {
+    return originals;
   }
 
   /** The id of this node, 0 or more. */
@@ -184,7 +193,7 @@ public final class NodeSettings {
     all.putAll(others);
     // The placeholders are resolved already, and their files may be gone.
     all.remove(PROVIDERS.name());
-    return catalog.parse(all);
+    return SettingsReader.read(catalog, all, Optional.empty()).result();
   }
 
   /**

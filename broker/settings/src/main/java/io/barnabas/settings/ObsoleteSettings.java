@@ -18,7 +18,9 @@ final class ObsoleteSettings {
   private static final List<OldName> ALL =
       List.of(
           // A typo in authorizer.class.name must not switch the ACLs off.
-          reliedOn("authorizer.*", MissingFeatures.ACCESS),
+          reliedOn("authorizer.*", MissingFeatures.AUTHORIZER),
+          reliedOn("opa.authorizer.*", MissingFeatures.AUTHORIZER),
+          reliedOn("strimzi.authorization.*", MissingFeatures.AUTHORIZER),
           leftOver("delegation.token.master.key", "It is delegation.token.secret.key now."),
           leftOver("quota.producer.default", MissingFeatures.QUOTAS),
           leftOver("quota.consumer.default", MissingFeatures.QUOTAS),

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
@@ -28,6 +29,7 @@ public final class SettingCatalog {
   private static final Pattern DOTTED = Pattern.compile("[\\w-]+\\.[\\w.-]+");
 
   private final Declarations declarations;
+  private final Optional<Supplier<PluginFiles>> pluginFiles;
   private final ConfigDef definitions = new ConfigDef();
   private final Map<String, Setting<?>> byName = new HashMap<>();
   private final Map<String, Setting<?>> byAlias = new HashMap<>();
@@ -38,7 +40,8 @@ public final class SettingCatalog {
   private volatile @Nullable KafkaOnly kafkaOnly;
   private volatile @Nullable BrokerSettings ofBrokers;
 
-  private SettingCatalog(Declarations declarations) {
+  private SettingCatalog(Declarations declarations, Optional<Supplier<PluginFiles>> pluginFiles) {
+    this.pluginFiles = pluginFiles;
     this.declarations = declarations;
     for (Setting<?> setting : declarations.settings()) {
       // Refuses a name that is declared twice.
@@ -57,19 +60,31 @@ public final class SettingCatalog {
 
   /** The settings of every node, and those of these features. */
   public static SettingCatalog of(Declarations... features) {
-    return new SettingCatalog(
-        Declarations.of(
-            NodeSettings.ALL,
-            ListenerSettings.ALL,
-            ClusterSettings.ALL,
-            DataPaths.ALL,
-            NewTopicSettings.ALL,
-            Declarations.of(features)));
+    return new SettingCatalog(withCommon(features), Optional.empty());
+  }
+
+  private static Declarations withCommon(Declarations... features) {
+    return Declarations.of(
+        NodeSettings.ALL,
+        ListenerSettings.ALL,
+        ClusterSettings.ALL,
+        DataPaths.ALL,
+        NewTopicSettings.ALL,
+        PluginSettings.ALL,
+        Declarations.of(features));
   }
 
   /** This catalog with the settings of one more feature. */
   public SettingCatalog with(Declarations feature) {
-    return new SettingCatalog(Declarations.of(declarations, feature));
+    return new SettingCatalog(Declarations.of(declarations, feature), pluginFiles);
+  }
+
+  /**
+   * The settings of every node and of these features, in a catalog that looks for the classes of
+   * plug-ins and runs config providers. It asks the supplier only if a setting names such a class.
+   */
+  public static SettingCatalog withPlugins(Supplier<PluginFiles> files, Declarations... features) {
+    return new SettingCatalog(withCommon(features), Optional.of(files));
   }
 
   /**
@@ -78,7 +93,7 @@ public final class SettingCatalog {
    * @throws SettingsException listing all settings that prevent startup
    */
   public NodeSettings parse(Map<String, String> given) throws SettingsException {
-    return SettingsReader.read(this, given).result();
+    return SettingsReader.read(this, given, pluginFiles).result();
   }
 
   /**
@@ -86,7 +101,7 @@ public final class SettingCatalog {
    * invalid ones.
    */
   public List<GivenSetting> verdicts(Map<String, String> given) {
-    return SettingsReader.read(this, given).verdicts();
+    return SettingsReader.read(this, given, pluginFiles).verdicts();
   }
 
   /**
@@ -106,7 +121,9 @@ public final class SettingCatalog {
 
   /** Whether a setting can be changed while the node runs. */
   public boolean isChangeable(String name) {
-    return live.contains(name) || kafkaOnly().find(name).filter(Setting::isLive).isPresent();
+    return live.contains(name)
+        || name.equals(PluginSettings.PRINCIPAL_BUILDER.name())
+        || kafkaOnly().find(name).filter(Setting::isLive).isPresent();
   }
 
   /**
@@ -122,6 +139,8 @@ public final class SettingCatalog {
         // Programs may set config.providers, as in Kafka. A node uses only its own file's value.
         if (setting.isLive() || setting.equals(NodeSettings.PROVIDERS)) {
           changeable.define(setting.key());
+        } else if (setting.equals(PluginSettings.PRINCIPAL_BUILDER)) {
+          PluginSettings.defineDynamicBuilder(changeable);
         } else {
           atStart.add(setting.name());
         }

@@ -1,8 +1,11 @@
 package io.barnabas.settings;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
@@ -13,6 +16,7 @@ public final class SettingsReader {
   private final SettingCatalog catalog;
   private final GivenSettings given;
   private final Values values;
+  private final Optional<Supplier<PluginFiles>> pluginFiles;
   private final Map<Class<?>, Object> parts = new HashMap<>();
 
   /** Thrown to abort a check that depends on a setting whose error has already been reported. */
@@ -22,15 +26,28 @@ public final class SettingsReader {
     }
   }
 
-  private SettingsReader(SettingCatalog catalog, GivenSettings given) {
+  private SettingsReader(
+      SettingCatalog catalog, GivenSettings given, Optional<Supplier<PluginFiles>> pluginFiles) {
+    this.pluginFiles = pluginFiles;
     this.catalog = catalog;
     this.given = given;
     values = new Values(catalog, given.effectiveSettings());
   }
 
-  static SettingsReader read(SettingCatalog catalog, Map<String, String> settings) {
-    SettingsReader reader = new SettingsReader(catalog, resolved(catalog, settings));
-    for (Declarations.Check check : catalog.declarations().checks()) {
+  /**
+   * Parses the settings and runs all checks.
+   *
+   * @param pluginFiles empty if the jars of plug-ins must not be read
+   */
+  static SettingsReader read(
+      SettingCatalog catalog,
+      Map<String, String> settings,
+      Optional<Supplier<PluginFiles>> pluginFiles) {
+    var reader = new SettingsReader(catalog, resolved(catalog, settings, pluginFiles), pluginFiles);
+    List<Declarations.Check> checks = new ArrayList<>(catalog.declarations().checks());
+    // This check comes last, because a feature's check may choose the inter-broker listener.
+    checks.add(PluginSettings::check);
+    for (Declarations.Check check : checks) {
       try {
         check.run(reader);
       } catch (Skipped e) {
@@ -42,9 +59,12 @@ public final class SettingsReader {
     return reader;
   }
 
-  private static GivenSettings resolved(SettingCatalog catalog, Map<String, String> settings) {
+  private static GivenSettings resolved(
+      SettingCatalog catalog,
+      Map<String, String> settings,
+      Optional<Supplier<PluginFiles>> pluginFiles) {
     try {
-      return new GivenSettings(catalog, ConfigProviders.resolve(settings));
+      return new GivenSettings(catalog, ConfigProviders.resolve(settings, pluginFiles));
     } catch (SettingsException e) {
       GivenSettings unresolved = new GivenSettings(catalog, settings);
       unresolved.refuse(String.valueOf(e.getMessage()));
@@ -90,6 +110,16 @@ public final class SettingsReader {
    */
   void excuseUnusedListenerSettings(ListenerSettings listeners) {
     given.excuseUnusedListenerSettings(listeners);
+  }
+
+  GivenSettings given() {
+    return given;
+  }
+
+  void checkPluginClasses(List<PluginSettings.NamedClass> classes) throws SettingsException {
+    if (pluginFiles.isPresent() && !classes.isEmpty()) {
+      pluginFiles.get().get().checkClasses(values.get(PluginSettings.PATH), classes);
+    }
   }
 
   List<GivenSetting> verdicts() {

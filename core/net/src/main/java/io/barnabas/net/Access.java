@@ -1,5 +1,6 @@
 package io.barnabas.net;
 
+import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -7,7 +8,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * The permissions of the client that sent a call. A handler checks each topic, group or other
- * resource that the request names. Thread-safe; never waits.
+ * resource that the request names. Thread-safe. A check waits only if {@link #mayWait} says so.
  */
 @FunctionalInterface
 public interface Access {
@@ -62,5 +63,23 @@ public interface Access {
 
   default boolean allowsOnCluster(AclOperation operation) {
     return allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  }
+
+  /**
+   * Returns whether an authorizer plug-in decides, so that a check may wait for it. Such checks
+   * must run on a thread that serves only this client, and never on that of a controller, a
+   * coordinator, a timer or a connection to another node.
+   */
+  default boolean mayWait() {
+    return false;
+  }
+
+  /**
+   * Returns why an authorizer plug-in gave no verdict in an earlier check. That check and all later
+   * ones deny. Clients treat a denial as final, so the handler's response must not reach the
+   * client.
+   */
+  default Optional<String> failure() {
+    return Optional.empty();
   }
 }

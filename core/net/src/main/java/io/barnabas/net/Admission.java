@@ -1,11 +1,12 @@
 package io.barnabas.net;
 
+import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Decides for each request whether its handler may run, and what the client may do. The reading
- * threads of connections call it for every request. Thread-safe; must not wait.
+ * threads of connections call it for every request. Thread-safe. It waits only for plug-ins.
  */
 public interface Admission {
   /**
@@ -49,6 +50,23 @@ public interface Admission {
    */
   default Access access(Client client, ApiKeys api, ClientActivity activity) {
     return access(client, api);
+  }
+
+  /**
+   * Admits a request like {@link #admit(Client, String, ApiKeys, ClientActivity)}, by its header.
+   */
+  default Errors admit(Client client, RequestHeading request, ClientActivity activity) {
+    return admit(client, request.clientId(), request.api(), activity);
+  }
+
+  /** Returns the client's permissions for the request with this header. */
+  default Access accessFor(Client client, RequestHeading request, ClientActivity activity) {
+    return access(client, request.api(), activity);
+  }
+
+  /** Returns the plug-in that builds the principals of a listener's clients, if it has one. */
+  default Optional<PrincipalPlugin> principalBuilder(String listener) {
+    return Optional.empty();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.barnabas.net;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * @param software the client's library
  * @param browser if the client is the web console, the address of the browser on whose behalf it
  *     acts. The address comes from the client id, so it is for display only and grants nothing
+ * @param built present if a plug-in has built the principal
  */
 public record Client(
     long connectionId,
@@ -24,7 +26,8 @@ public record Client(
     InetSocketAddress remoteAddress,
     KafkaPrincipal principal,
     ClientSoftware software,
-    Optional<String> browser) {
+    Optional<String> browser,
+    Optional<BuiltPrincipal> built) {
 
   /** The start of the web console's client id. The address of the user's browser follows it. */
   public static final String CONSOLE_ID_PREFIX = "barnabas-console@";
@@ -49,6 +52,7 @@ public record Client(
         remoteAddress,
         principal,
         ClientSoftware.UNKNOWN,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -86,12 +90,31 @@ public record Client(
 
   public Client withPrincipal(KafkaPrincipal proved) {
     return new Client(
-        connectionId, listenerName, localAddress, remoteAddress, proved, software, browser);
+        connectionId,
+        listenerName,
+        localAddress,
+        remoteAddress,
+        proved,
+        software,
+        browser,
+        Optional.empty());
+  }
+
+  public Client withPrincipal(BuiltPrincipal proved) {
+    return new Client(
+        connectionId,
+        listenerName,
+        localAddress,
+        remoteAddress,
+        proved.plain(),
+        software,
+        browser,
+        Optional.of(proved));
   }
 
   public Client withSoftware(ClientSoftware named) {
     return new Client(
-        connectionId, listenerName, localAddress, remoteAddress, principal, named, browser);
+        connectionId, listenerName, localAddress, remoteAddress, principal, named, browser, built);
   }
 
   /**
@@ -108,8 +131,34 @@ public record Client(
             remoteAddress,
             principal,
             software,
-            Optional.of(console.group(1)))
+            Optional.of(console.group(1)),
+            built)
         : this;
+  }
+
+  /**
+   * Returns a copy with the browser's address as the remote address if the client id is the web
+   * console's, and otherwise empty. Any client can claim that id, so the result may only restrict.
+   */
+  public Optional<Client> atBrowser(String clientId) {
+    Matcher console = CONSOLE_ID.matcher(clientId);
+    try {
+      return console.matches()
+          ? Optional.of(
+              new Client(
+                  connectionId,
+                  listenerName,
+                  localAddress,
+                  new InetSocketAddress(InetAddress.ofLiteral(console.group(1)), 0),
+                  principal,
+                  software,
+                  browser,
+                  built))
+          : Optional.empty();
+    } catch (IllegalArgumentException _) {
+      // The console sends only valid addresses, so this is another client.
+      return Optional.empty();
+    }
   }
 
   /**

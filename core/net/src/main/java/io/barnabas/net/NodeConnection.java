@@ -52,6 +52,11 @@ public final class NodeConnection extends ForwardingConnection {
     return principal;
   }
 
+  /** Returns the connection below this one, which may have TLS. */
+  public Connection stream() {
+    return stream;
+  }
+
   public static boolean isHandOver(ByteBuffer frame) {
     return frame.getShort(frame.position()) == HAND_OVER;
   }

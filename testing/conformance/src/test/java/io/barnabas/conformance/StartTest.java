@@ -108,7 +108,7 @@ class StartTest {
     assertThat(refused.exitCode()).isEqualTo(1);
     assertThat(refused.errors().lines())
         .singleElement(as(InstanceOfAssertFactories.STRING))
-        .startsWith(file + ":88: metric.reporters: No other classes");
+        .startsWith(file + ":88: metric.reporters: Metrics reporters are not");
     CommandLine.Result checked = run(List.of("config", "check", file.toString()));
     assertThat(checked.exitCode()).isEqualTo(1);
     assertThat(checked.output()).endsWith("taken out: 88.\n");

@@ -51,6 +51,7 @@ class ArchitectureTest {
           "groups",
           "transactions",
           "security",
+          "plugins",
           "diagnostics",
           "balancer",
           "queues",

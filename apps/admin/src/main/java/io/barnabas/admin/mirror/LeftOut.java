@@ -28,6 +28,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
@@ -119,7 +120,8 @@ record LeftOut(Admin source, Admin here) {
         Blocking.await(source.describeAcls(AclBindingFilter.ANY).values());
     if (!acls.isEmpty() && !hasAuthorizer()) {
       return List.of(
-          new Note(Kind.ACL, "", "The source has ACLs, and this cluster has no authorizer."));
+          new Note(
+              Kind.ACL, "", "The source has ACLs, and this cluster has no authorizer for them."));
     }
     return acls.stream()
         .flatMap(acl ->
@@ -134,7 +136,8 @@ record LeftOut(Admin source, Admin here) {
     try {
       var _ = Blocking.await(here.describeAcls(AclBindingFilter.ANY).values());
       return true;
-    } catch (SecurityDisabledException _) {
+    } catch (SecurityDisabledException | UnknownServerException _) {
+      // An authorizer plug-in without ACLs responds with the second error.
       return false;
     }
   }

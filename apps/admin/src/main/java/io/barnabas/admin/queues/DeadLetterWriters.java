@@ -1,19 +1,24 @@
 package io.barnabas.admin.queues;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.security.authorizer.Authorizer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
@@ -35,14 +40,32 @@ final class DeadLetterWriters {
 
   /**
    * Returns whether every principal that may write to the dead letter topic may also write to the
-   * source topic. Returns false if the ACLs leave that open, or this user may not read them.
+   * source topic. Returns false if the ACLs leave that open, this user may not read them, or an
+   * authorizer plug-in decides.
    */
   boolean allMayWriteTo(String source) {
     return trusted.computeIfAbsent(source, this::compareAcls);
   }
 
+  /** Returns false if this user may not read the settings of brokers. */
+  private boolean hasAuthorizerPlugin() {
+    Node node = Blocking.await(admin.describeCluster().nodes()).iterator().next();
+    ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
+    try {
+      ConfigEntry name =
+          Blocking.await(admin.describeConfigs(List.of(broker)).values(), broker)
+              .get("authorizer.class.name");
+      return name != null && name.value() != null && Authorizer.isPlugin(name.value());
+    } catch (ClusterAuthorizationException _) {
+      return false;
+    }
+  }
+
   private boolean compareAcls(String source) {
     try {
+      if (hasAuthorizerPlugin()) {
+        return false;
+      }
       List<AccessControlEntry> ofLetters = aclsOf(deadLetterTopic);
       List<AccessControlEntry> ofSource = aclsOf(source);
       if (ofLetters.isEmpty()) {
@@ -52,7 +75,7 @@ final class DeadLetterWriters {
       return writeAcls(ofLetters, AclPermissionType.ALLOW).allMatch(it -> mayWrite(it, ofSource));
     } catch (SecurityDisabledException _) {
       return true;
-    } catch (ClusterAuthorizationException _) {
+    } catch (ClusterAuthorizationException | UnknownServerException _) {
       return false;
     }
   }

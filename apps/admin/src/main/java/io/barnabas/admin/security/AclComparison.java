@@ -86,7 +86,7 @@ final class AclComparison {
         denied.stream().limit(MAX_LISTED).toList(),
         isEnforced && locksOut(caller, created, deleted),
         isEnforced,
-        rules.isPresent(),
+        rules.filter(known -> !known.hasPlugin()).isPresent(),
         Math.max(losses.size(), denied.size()) > MAX_LISTED);
   }
 

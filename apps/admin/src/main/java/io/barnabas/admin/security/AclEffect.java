@@ -12,7 +12,7 @@ import java.util.List;
  * @param deniedClients connected clients that produce or fetch, and no longer could
  * @param locksOutCaller whether the caller could no longer list or change ACLs
  * @param knowsSettings false if super.users and allow.everyone.if.no.acl.found could not be read,
- *     and are assumed to be unset
+ *     and are assumed to be unset, or if an authorizer plug-in has rules of its own
  * @param isTruncated whether there are more losses or denied clients than are listed
  */
 public record AclEffect(

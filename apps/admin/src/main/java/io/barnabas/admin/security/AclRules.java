@@ -26,13 +26,15 @@ import org.apache.kafka.common.config.ConfigResource;
  * The settings by which one broker applies ACLs.
  *
  * @param isEnforced whether an authorizer is configured; without one, all requests are allowed
+ * @param hasPlugin whether an authorizer plug-in decides, whose verdicts do not follow from the
+ *     ACLs
  */
-public record AclRules(Authorizer authorizer, boolean isEnforced) {
+public record AclRules(Authorizer authorizer, boolean isEnforced, boolean hasPlugin) {
   /**
    * The rules assumed if a broker's settings cannot be read: ACLs enforced, and no super users.
    * Only a broker with an authorizer refuses to show its settings.
    */
-  public static final AclRules STRICT = new AclRules(new Authorizer(Set.of(), false), true);
+  public static final AclRules STRICT = new AclRules(new Authorizer(Set.of(), false), true, false);
 
   static AclRules read(Admin admin) {
     Node node = Blocking.await(admin.describeCluster().nodes()).iterator().next();
@@ -45,7 +47,8 @@ public record AclRules(Authorizer authorizer, boolean isEnforced) {
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet()),
             Boolean.parseBoolean(value(settings, "allow.everyone.if.no.acl.found")));
-    return new AclRules(authorizer, !value(settings, "authorizer.class.name").isEmpty());
+    String className = value(settings, "authorizer.class.name");
+    return new AclRules(authorizer, !className.isEmpty(), Authorizer.isPlugin(className));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.barnabas.admin.security;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.reports.json.Json;
@@ -80,8 +81,13 @@ public final class Acls {
    */
   public static Decision test(
       Admin admin, Subject subject, AclOperation operation, ResourcePattern resource) {
-    Collection<AclBinding> acls = Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values());
     AclRules rules = AclRules.read(admin);
+    if (rules.hasPlugin()) {
+      throw new AdminException(
+          "An authorizer plug-in decides in this cluster, so the ACLs do not tell what is allowed."
+              + " Try the operation as that user.");
+    }
+    Collection<AclBinding> acls = Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values());
     Verdict verdict =
         rules
             .authorizer()

@@ -5,6 +5,7 @@ import io.barnabas.reports.clients.ClientKey;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 
 /**
@@ -46,6 +47,15 @@ public record UserEffect(
         needed.passwordRisk(user),
         connected.stream().limit(MAX_CLIENTS).toList(),
         connected.size(),
-        Acls.list(admin, ResourcePatternFilter.ANY, Optional.of(principal)).size());
+        countAcls(admin, principal));
+  }
+
+  private static int countAcls(Admin admin, String principal) {
+    try {
+      return Acls.list(admin, ResourcePatternFilter.ANY, Optional.of(principal)).size();
+    } catch (UnknownServerException _) {
+      // An authorizer plug-in without ACLs responds so.
+      return 0;
+    }
   }
 }

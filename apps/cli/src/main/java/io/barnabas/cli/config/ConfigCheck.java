@@ -138,6 +138,7 @@ final class ConfigCheck implements Callable<Integer> {
       case NOT_HERE -> "Refused: you may rely on it, and it is not here";
       case LEFT_OVER -> "Changes nothing: left over, or true anyway";
       case WITHOUT_EFFECT -> "Changes nothing: it tunes Apache Kafka";
+      case FOR_PLUGINS -> "Passed to the plug-ins, which may or may not know the name";
       case OTHER_NAME -> "In use, under another name";
       case IN_USE -> "In use";
     };

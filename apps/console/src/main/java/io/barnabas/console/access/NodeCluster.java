@@ -72,9 +72,9 @@ public final class NodeCluster implements Cluster {
           Code.FORBIDDEN,
           settings.cluster().isBroker()
               ? "The cluster has authentication, but the console has no listener to sign in at. It"
-                    + " cannot use Kerberos or client certificates: give this node a SASL listener"
-                    + " with passwords or tokens that requires no certificate, and check"
-                    + " console.listener.name."
+                  + " cannot use Kerberos or client certificates: give this node a SASL listener"
+                  + " with passwords or tokens that requires no certificate, and check"
+                  + " console.listener.name."
               : "This node is only a controller, so it cannot connect to brokers that have TLS or"
                   + " authentication. Open the console of a broker.");
     }
@@ -149,8 +149,7 @@ public final class NodeCluster implements Cluster {
    * from this node, so they would apply such ACLs to the wrong address.
    */
   private void requireNoHostBypass(ClusterImage image, Optional<Login> login, Peer peer) {
-    String principal =
-        login.map(it -> "User:" + it.user()).orElse(KafkaPrincipal.ANONYMOUS.toString());
+    String principal = login.map(Login::principal).orElse(KafkaPrincipal.ANONYMOUS).toString();
     Optional<String> host = peer.isProxied() ? Optional.empty() : Optional.of(peer.host());
     if (security.enforcesAcls()
         && security.authorizer().limitsHost(image.security(), principal, host)) {

@@ -42,7 +42,8 @@ public record AuditRecord(
         client.remoteAddress(),
         client.principal(),
         client.software(),
-        client.browser());
+        client.browser(),
+        client.built());
   }
 
   /**

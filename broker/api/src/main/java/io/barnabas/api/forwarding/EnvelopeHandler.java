@@ -5,9 +5,12 @@ import io.barnabas.control.Controller;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
+import io.barnabas.net.BuiltPrincipal;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
 import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.reports.tags.TaggedField;
 import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +24,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +81,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
       refuse(call, Errors.UNSUPPORTED_VERSION);
     } else {
       SecurityImage acls = controller.image().security();
-      Errors error = admission.admit(client, request.clientId(), request.api());
+      Errors error = admission.admit(client, request, ClientActivity.NONE);
       if (error == Errors.NONE) {
         executeEnclosedRequest(handler, request, client, acls, call);
       } else {
@@ -94,12 +98,18 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
       // Nodes never use delegation tokens, so an Envelope must not hide that its sender did.
       principal.tokenAuthenticated(true);
     }
-    return new Client(
-        node.connectionId(),
-        node.listenerName(),
-        node.localAddress(),
-        Principals.readAddress(envelope.clientHostAddress()),
-        principal);
+    Client client =
+        new Client(
+            node.connectionId(),
+            node.listenerName(),
+            node.localAddress(),
+            Principals.readAddress(envelope.clientHostAddress()),
+            principal);
+    Optional<byte[]> built = TaggedField.BUILT_PRINCIPAL.find(envelope);
+    return built.isPresent()
+        ? client.withPrincipal(
+            new BuiltPrincipal(principal, Optional.empty(), Bytes.wrap(built.get())))
+        : client;
   }
 
   private static void refuse(Call call, Errors error) {
@@ -113,7 +123,8 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
       SecurityImage acls,
       Call call) {
     CompletableFuture<ApiMessage> _ =
-        Forwarder.executeLocally(handler, request, client, admission.access(client, request.api()))
+        Forwarder.executeLocally(
+                handler, request, client, admission.accessFor(client, request, ClientActivity.NONE))
             .whenComplete((response, failure) -> {
               if (response == null) {
                 LOG.error("A defect: {} could not be answered", request.api(), failure);

@@ -11,6 +11,7 @@ import io.barnabas.net.peers.NotSentException;
 import io.barnabas.net.peers.PeerVersions;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.Clock;
 import io.barnabas.world.concurrent.Defects;
 import java.net.InetSocketAddress;
@@ -175,7 +176,7 @@ final class ForwardedRequest {
   }
 
   private void sendToController(InetSocketAddress address) {
-    Peers peers = forwarder.peers(request.api());
+    Peers peers = forwarder.peers(request.api(), way);
     CompletableFuture<ApiMessage> reply =
         way == Way.DIRECT
             ? peers.send(address, request.api(), request.version(), request.message(), leftMs())
@@ -227,7 +228,11 @@ final class ForwardedRequest {
       enclosed = bytes;
       enclosedVersion = known;
     }
-    return new EnvelopeRequestData()
+    var envelope = new EnvelopeRequestData();
+    client
+        .built()
+        .ifPresent(built -> TaggedField.BUILT_PRINCIPAL.put(envelope, built.serialized().get()));
+    return envelope
         .setRequestData(bytes.duplicate())
         .setRequestPrincipal(Principals.write(client.principal()))
         .setClientHostAddress(Principals.address(client.remoteAddress()));

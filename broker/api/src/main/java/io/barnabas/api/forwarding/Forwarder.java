@@ -6,6 +6,7 @@ import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.world.World;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Sends a request to the active controller, and retries until that responds or the request times
  * out. A client's request travels in an Envelope (KIP-590). An attempt that may have changed
- * something is never repeated. Thread-safe, and never blocks.
+ * something is never repeated. Thread-safe, and waits only for an authorizer plug-in.
  */
 public final class Forwarder {
   /**
@@ -43,8 +44,14 @@ public final class Forwarder {
    * @param usual for requests with quick responses
    * @param slow for requests that may wait for other nodes. Responses arrive in order, so a slow
    *     one would delay those behind it
+   * @param ofClients for clients' quick requests. With plug-ins they may wait at the controller,
+   *     and must not delay this node's own requests
    */
-  public record Connections(Peers usual, Peers slow) {}
+  public record Connections(Peers usual, Peers slow, Peers ofClients) {
+    public Connections(Peers usual, Peers slow) {
+      this(usual, slow, usual);
+    }
+  }
 
   private final World world;
   private final Controller controller;
@@ -84,7 +91,7 @@ public final class Forwarder {
    */
   public CompletableFuture<ApiMessage> forward(
       ApiHandler<?> handler, EnclosedRequest request, Client client) {
-    Access access = admission.access(client, request.api());
+    Access access = admission.accessFor(client, request, ClientActivity.NONE);
     return startForwarding(handler, request, client, access, Way.ENVELOPE);
   }
 
@@ -112,7 +119,15 @@ public final class Forwarder {
       Defects.rethrowIfFatal(e);
       return CompletableFuture.failedFuture(e);
     }
-    return call.response();
+    // The handler has seen a failure of the authorizer plug-in as a denial, which clients treat as
+    // final.
+    return access.mayWait()
+        ? call.response()
+            .thenApply(response ->
+                access.failure().isEmpty()
+                    ? response
+                    : EnvelopeResponses.refusal(request, Errors.REQUEST_TIMED_OUT))
+        : call.response();
   }
 
   /**
@@ -151,12 +166,12 @@ public final class Forwarder {
 
   /**
    * Returns the connections for an API: the separate slow ones for changes of voters, and otherwise
-   * the usual ones.
+   * those for the way.
    */
-  Peers peers(ApiKeys api) {
+  Peers peers(ApiKeys api, Way way) {
     return switch (api) {
       case ADD_RAFT_VOTER, REMOVE_RAFT_VOTER -> connections.slow();
-      default -> connections.usual();
+      default -> way == Way.ENVELOPE ? connections.ofClients() : connections.usual();
     };
   }
 }

@@ -8,7 +8,10 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import io.barnabas.net.Admission;
+import io.barnabas.net.BuiltPrincipal;
 import io.barnabas.net.Client;
+import io.barnabas.net.PluginException;
+import io.barnabas.net.PrincipalPlugin;
 import io.barnabas.net.sasl.RefusedAuthenticationException;
 import io.barnabas.net.sasl.SaslExchange;
 import io.barnabas.net.sasl.SaslServers;
@@ -27,9 +30,11 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +53,12 @@ public record SaslLogins(
     String service,
     RareLog failures) {
   private static final Logger LOG = LoggerFactory.getLogger(SaslLogins.class);
+
+  /** The listener's name under which the settings of HTTP listeners with TLS are given. */
+  public static final String HTTPS = "HTTPS";
+
+  /** A plug-in does not report revoked credentials, so it is asked again after this time. */
+  private static final long PLUGIN_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** The session lifetime that a SASL exchange reports for a token that has just expired. */
   private static final long ONE_REQUEST_MS = 1;
@@ -73,23 +84,27 @@ public record SaslLogins(
   /**
    * Tries the credentials on each listener and mechanism. Returns empty, and logs the reasons, if
    * none accepts them. Takes a few milliseconds of processor time.
+   *
+   * @throws SignInException if none accepts them, and a plug-in has failed
    */
   public Optional<Login> authenticate(Credentials credentials, InetAddress peer) {
     List<String> mechanisms =
         credentials instanceof Token ? List.of(SaslServers.OAUTHBEARER) : WITH_PASSWORD;
     Set<String> reasons = new LinkedHashSet<>();
+    boolean isTemporary = false;
     for (String listener : listeners.keySet()) {
       List<String> enabled = new ArrayList<>(mechanisms);
       enabled.retainAll(servers(listener).mechanisms());
       for (String mechanism : enabled) {
         try {
-          Optional<Login> login = logIn(credentials, listener, mechanism);
+          Optional<Login> login = logIn(credentials, listener, mechanism, peer);
           if (login.isPresent()) {
             return login;
           }
           reasons.add("its token has expired");
         } catch (RefusedAuthenticationException e) {
           reasons.add(e.reason());
+          isTemporary |= e.isTemporary();
         } catch (SaslException e) {
           reasons.add("its user name or password cannot be used with " + mechanism);
         }
@@ -98,6 +113,9 @@ public record SaslLogins(
     logFailedSignIn(
         peer,
         reasons.isEmpty() ? "no listener takes such credentials" : String.join("; ", reasons));
+    if (isTemporary) {
+      throw SignInException.unchecked();
+    }
     return Optional.empty();
   }
 
@@ -105,7 +123,8 @@ public record SaslLogins(
    * Runs one SASL exchange. Returns empty for a token that has just expired: a listener accepts it
    * for one request to allow for clock skew, but HTTP clients need more than one.
    */
-  private Optional<Login> logIn(Credentials credentials, String listener, String mechanism)
+  private Optional<Login> logIn(
+      Credentials credentials, String listener, String mechanism, InetAddress peer)
       throws RefusedAuthenticationException, SaslException {
     // Read before the exchange, so that a concurrent password change invalidates this login.
     Optional<StoredScramCredential> stored = storedScramCredential(credentials, mechanism);
@@ -131,8 +150,52 @@ public record SaslLogins(
     long sessionNanos = TimeUnit.MILLISECONDS.toNanos(exchange.sessionMs());
     OptionalLong endNanos =
         sessionNanos == 0 ? OptionalLong.empty() : OptionalLong.of(clock.nanoTime() + sessionNanos);
+    Optional<PrincipalPlugin> builder = admission.principalBuilder(listener);
+    Optional<BuiltPrincipal> built =
+        builder.isPresent()
+            ? Optional.of(
+                exchange.buildPrincipal(
+                    builder.get(), httpClient(listener, peer), Optional.empty()))
+            : Optional.empty();
+    OptionalLong recheckNanos =
+        built.isPresent() || servers(listener).hasPlugin(mechanism)
+            ? OptionalLong.of(clock.nanoTime() + PLUGIN_RECHECK_NANOS)
+            : OptionalLong.empty();
+    String user = built.isPresent() ? built.get().plain().getName() : exchange.user();
     return Optional.of(
-        new Login(exchange.user(), credentials, listener, mechanism, stored, endNanos));
+        new Login(user, credentials, listener, mechanism, stored, endNanos, built, recheckNanos));
+  }
+
+  private static Client httpClient(String listener, InetAddress peer) {
+    InetSocketAddress remote = new InetSocketAddress(peer, 0);
+    return new Client(-1, listener, remote, remote);
+  }
+
+  /**
+   * Has the principal builder plug-in build the principal of an HTTP client with a certificate.
+   * Returns empty if the node has no such plug-in.
+   *
+   * @throws SignInException if the plug-in refuses the client or fails
+   */
+  public Optional<BuiltPrincipal> buildPrincipal(SSLSession session, InetAddress peer) {
+    try {
+      return admission
+          .principalBuilder(HTTPS)
+          .map(plugin ->
+              plugin.build(httpClient(HTTPS, peer), Optional.of(session), Optional.empty()));
+    } catch (AuthenticationException e) {
+      logFailedSignIn(peer, RefusedAuthenticationException.ofPrincipalBuilder(e).reason());
+      throw SignInException.invalid("The client's certificate is refused.");
+    } catch (PluginException e) {
+      logFailedSignIn(peer, e.reason());
+      throw SignInException.unchecked();
+    }
+  }
+
+  /** Returns whether a login may stand for the same credentials in a later request. */
+  public boolean mayBeReused(Login login) {
+    return isCurrent(login)
+        && login.recheckNanos().stream().allMatch(nanos -> nanos - clock.nanoTime() > 0);
   }
 
   /**
@@ -163,7 +226,6 @@ public record SaslLogins(
     if (failures.tryLog(host, line).isPresent()) {
       LOG.info(line);
     }
-    InetSocketAddress remote = new InetSocketAddress(peer, 0);
-    admission.loginFailed(new Client(-1, "HTTP", remote, remote), reason);
+    admission.loginFailed(httpClient("HTTP", peer), reason);
   }
 }

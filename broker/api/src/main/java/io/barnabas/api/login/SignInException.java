@@ -16,9 +16,14 @@ public final class SignInException extends RuntimeException {
     return new SignInException(sentence, false);
   }
 
+  /** Creates the exception for credentials that a failing plug-in could not check. */
+  static SignInException unchecked() {
+    return new SignInException("The credentials cannot be checked now. Try again.", true);
+  }
+
   /**
-   * Returns whether the attempt was refused by the rate limit, so that the same credentials may
-   * succeed later.
+   * Returns whether the attempt met the rate limit or a failing plug-in, so that the same
+   * credentials may succeed later.
    */
   public boolean isLimited() {
     return isLimited;

@@ -21,7 +21,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Sends the requests that a node makes itself, to the same handlers as those of clients.
- * Thread-safe; never waits.
+ * Thread-safe; waits only for an authorizer plug-in, on behalf of a client.
  */
 public final class InternalClient {
   private static final InetSocketAddress NO_CONNECTION =

@@ -8,6 +8,7 @@ import io.barnabas.api.OperationAcl;
 import io.barnabas.api.Route;
 import io.barnabas.api.Route.Scope;
 import io.barnabas.api.quotas.Quotas;
+import io.barnabas.net.Access;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.reports.OperationRequest;
@@ -38,6 +39,12 @@ final class OperationTable {
    */
   private final OperationService ofNodes;
 
+  /**
+   * Serves the clients whose permissions an authorizer plug-in decides, so that super users get
+   * their reports while it hangs.
+   */
+  private final OperationService ofPluginClients;
+
   OperationTable(World world, Quotas quotas, List<Feature> features) {
     all = features.stream().flatMap(feature -> feature.operations().stream()).toList();
     jsonByName =
@@ -47,6 +54,7 @@ final class OperationTable {
                 Collectors.toUnmodifiableMap(
                     each -> OperationRequest.wireName(each.request()), each -> each));
     shared = new OperationService(world, quotas, OperationRequest.MAX_BYTES);
+    ofPluginClients = new OperationService(world, quotas, OperationRequest.MAX_BYTES);
     ofNodes = new OperationService(world, quotas, OperationRequest.MAX_BYTES_OF_NODES);
   }
 
@@ -93,8 +101,10 @@ final class OperationTable {
     @Override
     public void handle(DescribeClusterRequestData request, Call call) {
       boolean isForNodes = known.filter(each -> each.acl().equals(OperationAcl.NODES)).isPresent();
+      Access access = call.access();
+      OperationService ofClient = access.mayWait() ? ofPluginClients : shared;
       OperationService service =
-          isForNodes && call.access().hasClusterActionUnlogged() ? ofNodes : shared;
+          isForNodes && access.hasClusterActionUnlogged() ? ofNodes : ofClient;
       next.handle(
           request,
           new InterceptedCall(

@@ -20,6 +20,7 @@ import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
 import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.World;
@@ -269,7 +270,10 @@ public final class RequestPipeline {
         .map(present -> present.forward(handler, request, client))
         .orElseGet(() ->
             Forwarder.executeLocally(
-                handler, request, client, admission.access(client, request.api())));
+                handler,
+                request,
+                client,
+                admission.accessFor(client, request, ClientActivity.NONE)));
   }
 
   /** Has the active controller carry out a request of this node itself. */

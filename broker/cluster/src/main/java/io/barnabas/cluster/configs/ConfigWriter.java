@@ -2,19 +2,24 @@ package io.barnabas.cluster.configs;
 
 import io.barnabas.api.Futures;
 import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.plugins.Policies;
 import io.barnabas.cluster.configs.AlteredConfigs.Response;
 import io.barnabas.cluster.configs.alteration.AlterConfigs;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Change;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
 import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.net.Call;
 import io.barnabas.settings.LiveSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -30,7 +35,8 @@ record ConfigWriter(
     Supplier<ClusterImage> images,
     MetadataWriter writer,
     LiveSettings settings,
-    Function<String, CompletableFuture<Set<String>>> topicsOfGroup) {
+    Function<String, CompletableFuture<Set<String>>> topicsOfGroup,
+    Optional<Policies> policies) {
   /**
    * Makes the changes that the client may make, and responds when they are in effect on this node.
    *
@@ -47,7 +53,10 @@ record ConfigWriter(
         AlteredConfigs.filterAuthorized(resources, call.access(), forbidden);
     Futures.respond(
         call,
-        new DeadLetterAcls(images.get(), call.access(), topicsOfGroup)
+        new DeadLetterAcls(
+                images.get(),
+                call.access(),
+                group -> writer.forAccessChecks(call.access(), topicsOfGroup.apply(group)))
             .refusals(allowed, replacesAll)
             .thenCompose(refusals -> {
               forbidden.addAll(refusals);
@@ -71,17 +80,22 @@ record ConfigWriter(
     var defaults = settings.topicDefaults(images.get());
     var ofBrokers = settings.atStart().catalog().ofBrokers();
     GroupBounds bounds = settings.atStart().part(GroupBounds.class);
-    return writer
-        .submitAndReconcile(
+    BiFunction<List<Change>, Boolean, Command<List<ResourceResult>>> commands =
+        (some, onlyValidates) ->
             replacesAll
-                ? new AlterConfigs(changes, validateOnly, defaults, ofBrokers, bounds)
-                : new IncrementalAlterConfigs(changes, validateOnly, defaults, ofBrokers, bounds),
-            validateOnly,
-            ResourceResult::error,
-            MetadataWriter.DEFAULT_TIMEOUT_MS)
-        .handle((results, failure) ->
-            failure == null
-                ? AlteredConfigs.responses(asked, results)
-                : AlteredConfigs.responses(asked, FutureFailures.error(failure)));
+                ? new AlterConfigs(some, onlyValidates, defaults, ofBrokers, bounds)
+                : new IncrementalAlterConfigs(some, onlyValidates, defaults, ofBrokers, bounds);
+    CompletableFuture<List<ResourceResult>> decided =
+        policies.isPresent() && policies.get().ofConfigs().isPresent()
+            ? new ConfigPolicyCheck(policies.get(), writer, commands).submit(changes, validateOnly)
+            : writer.submitAndReconcile(
+                commands.apply(changes, validateOnly),
+                validateOnly,
+                ResourceResult::error,
+                MetadataWriter.DEFAULT_TIMEOUT_MS);
+    return decided.handle((results, failure) ->
+        failure == null
+            ? AlteredConfigs.responses(asked, results)
+            : AlteredConfigs.responses(asked, FutureFailures.error(failure)));
   }
 }

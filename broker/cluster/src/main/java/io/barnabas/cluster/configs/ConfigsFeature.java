@@ -4,10 +4,12 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.Route;
 import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.plugins.Policies;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.settings.LiveSettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
@@ -27,12 +29,24 @@ public record ConfigsFeature(
     Supplier<ClusterImage> images,
     MetadataWriter writer,
     BiPredicate<String, String> hasTlsValue,
-    Function<String, CompletableFuture<Set<String>>> topicsOfShareGroup)
+    Function<String, CompletableFuture<Set<String>>> topicsOfShareGroup,
+    Optional<Policies> policies)
     implements Feature {
+
+  /** Creates the feature of a node without policy plug-ins. */
+  public ConfigsFeature(
+      LiveSettings settings,
+      Supplier<ClusterImage> images,
+      MetadataWriter writer,
+      BiPredicate<String, String> hasTlsValue,
+      Function<String, CompletableFuture<Set<String>>> topicsOfShareGroup) {
+    this(settings, images, writer, hasTlsValue, topicsOfShareGroup, Optional.empty());
+  }
+
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new SettingChanges(images, settings.atStart());
-    ConfigWriter configs = new ConfigWriter(images, writer, settings, topicsOfShareGroup);
+    ConfigWriter configs = new ConfigWriter(images, writer, settings, topicsOfShareGroup, policies);
     return List.of(
         Route.local(new DescribeConfigsHandler(images, settings)),
         Route.local(new ListConfigResourcesHandler(images)),

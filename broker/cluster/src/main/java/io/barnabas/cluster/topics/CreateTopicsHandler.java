@@ -3,6 +3,7 @@ package io.barnabas.cluster.topics;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.plugins.Policies;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.cluster.configs.ConfigDescriber;
 import io.barnabas.control.identity.NewIds;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -48,19 +50,22 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   private final LiveSettings settings;
   private final Quotas quotas;
   private final Randomness randomness;
+  private final Optional<Policies> policies;
 
   CreateTopicsHandler(
       Supplier<ClusterImage> images,
       MetadataWriter writer,
       LiveSettings settings,
       Quotas quotas,
-      Randomness randomness) {
+      Randomness randomness,
+      Optional<Policies> policies) {
     super(ApiKeys.CREATE_TOPICS, 2, 7);
     this.images = images;
     this.writer = writer;
     this.settings = settings;
     this.quotas = quotas;
     this.randomness = randomness;
+    this.policies = policies;
   }
 
   @Override
@@ -81,10 +86,17 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
     CreateTopics command =
         new CreateTopics(
             topics, request.validateOnly(), defaults(), () -> NewIds.generate(randomness), quota);
+    CompletableFuture<List<CreateTopics.TopicResult>> decided =
+        policies.isPresent()
+            ? new TopicPolicyCheck(policies.get(), writer).submit(command, request.timeoutMs())
+            : writer.submitAndReconcile(
+                command,
+                request.validateOnly(),
+                CreateTopics.TopicResult::error,
+                request.timeoutMs());
     Futures.respondWithReason(
         call,
-        writer.submitAndReconcile(
-            command, request.validateOnly(), CreateTopics.TopicResult::error, request.timeoutMs()),
+        writer.forAccessChecks(access, decided),
         results ->
             addForbiddenTopics(forbidden, toResponse(results, access))
                 .setThrottleTimeMs(quota.throttleTimeMs()),

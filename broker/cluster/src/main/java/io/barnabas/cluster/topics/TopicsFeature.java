@@ -4,6 +4,7 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.Route;
 import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.plugins.Policies;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.settings.Declarations;
@@ -11,6 +12,7 @@ import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.Setting;
 import io.barnabas.world.Randomness;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Creates, extends and deletes topics. */
@@ -19,7 +21,8 @@ public record TopicsFeature(
     LiveSettings settings,
     Supplier<ClusterImage> images,
     MetadataWriter writer,
-    Quotas quotas)
+    Quotas quotas,
+    Optional<Policies> policies)
     implements Feature {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
@@ -33,11 +36,22 @@ public record TopicsFeature(
   /** The settings that this feature declares, for the node's catalog of settings. */
   public static final Declarations SETTINGS = DECLARE.build();
 
+  /** Creates the feature of a node without policy plug-ins. */
+  public TopicsFeature(
+      Randomness randomness,
+      LiveSettings settings,
+      Supplier<ClusterImage> images,
+      MetadataWriter writer,
+      Quotas quotas) {
+    this(randomness, settings, images, writer, quotas, Optional.empty());
+  }
+
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new TopicChanges();
     return List.of(
-        Route.forwarded(new CreateTopicsHandler(images, writer, settings, quotas, randomness))
+        Route.forwarded(
+                new CreateTopicsHandler(images, writer, settings, quotas, randomness, policies))
             .audited(auditor),
         Route.forwarded(new CreatePartitionsHandler(writer, quotas)).audited(auditor),
         Route.forwarded(new DeleteTopicsHandler(images, writer, settings.atStart(), quotas))

@@ -58,7 +58,8 @@ class LoggerLevelsHandlerTest {
                     node::image,
                     node.writer(),
                     node.settings(),
-                    _ -> CompletableFuture.completedFuture(Set.of()))),
+                    _ -> CompletableFuture.completedFuture(Set.of()),
+                    Optional.empty())),
             1,
             levels);
     Map<Byte, Errors> errors = new TreeMap<>();

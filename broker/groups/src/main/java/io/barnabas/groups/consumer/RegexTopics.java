@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +108,8 @@ final class RegexTopics {
         .or(() ->
             group.regexes().containsKey(regex)
                 ? Optional.empty()
-                : matching(group, regex, seen.image().topicIds().keySet(), seen.isVisible()))
+                : matching(
+                    group, regex, seen.image().topicIds().keySet().stream(), seen.isVisible()))
         .orElseGet(() -> storedMatchesStillExisting(group, regex, seen.image()));
   }
 
@@ -124,13 +126,9 @@ final class RegexTopics {
     ClusterImage now = seen.image();
     Set<String> topics = storedMatchesStillExisting(group, regex, now);
     if (before.topicIds() != now.topicIds()) {
-      Set<String> names = now.topicIds().keySet();
-      matching(
-              group,
-              regex,
-              names,
-              name -> !before.topicIds().containsKey(name) && seen.isVisible().test(name))
-          .ifPresent(topics::addAll);
+      Stream<String> created =
+          now.topicIds().keySet().stream().filter(name -> !before.topicIds().containsKey(name));
+      matching(group, regex, created, seen.isVisible()).ifPresent(topics::addAll);
     }
     return topics;
   }
@@ -145,11 +143,11 @@ final class RegexTopics {
   }
 
   /**
-   * Returns the names that pass the filter and match the regular expression. The result is empty if
-   * the expression is invalid.
+   * Returns the names that match the regular expression and are visible. The result is empty if the
+   * expression is invalid.
    */
   private static Optional<Set<String>> matching(
-      ConsumerGroup group, String regex, Set<String> names, Predicate<String> isLookedAt) {
+      ConsumerGroup group, String regex, Stream<String> names, Predicate<String> isVisible) {
     Pattern pattern;
     try {
       pattern = ClientRegex.compile(RegexMatches.FIELD, regex);
@@ -163,9 +161,9 @@ final class RegexTopics {
       return Optional.empty();
     }
     return Optional.of(
-        names.stream()
-            .filter(isLookedAt)
+        names
             .filter(pattern::matches)
+            .filter(isVisible)
             .collect(Collectors.toCollection(TreeSet::new)));
   }
 }

@@ -126,6 +126,11 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
             topic
                 .partitions()
                 .forEach(each -> forgotten.add(session.keyOf(topic.topicId(), each))));
+    if (call.access().mayWait()) {
+      // The request keeps an authorizer plug-in's verdicts, so it is not asked under the session's
+      // lock.
+      requestedPartitions(request, session).forEach(each -> parts.isReadable(each, call));
+    }
     if (epoch != ShareSessions.CLOSING_EPOCH
         && !session.update(
             requestedPartitions(request, session),

@@ -6,6 +6,8 @@ import io.barnabas.api.login.Credentials;
 import io.barnabas.api.login.Login;
 import io.barnabas.api.login.SignInException;
 import io.barnabas.api.login.SignInLimit;
+import io.barnabas.net.BuiltPrincipal;
+import io.barnabas.net.Client;
 import io.barnabas.net.http.Reply;
 import io.barnabas.net.http.Request;
 import io.barnabas.net.http.Workers;
@@ -57,10 +59,10 @@ final class HttpLogins {
   }
 
   /**
-   * Returns the principal of an HTTP request, from its Authorization header or client certificate.
-   * Throws a {@link RestException} if authentication fails, or is required and missing.
+   * Returns the client with the principal of its Authorization header or its certificate. Throws a
+   * {@link RestException} if authentication fails, or is required and missing.
    */
-  KafkaPrincipal principal(Request request, Reply reply) throws IOException {
+  Client authenticate(Client anonymous, Request request, Reply reply) throws IOException {
     Optional<String> header = request.head().header("authorization");
     boolean takesLogins = !http.logins().listeners().isEmpty();
     if (takesLogins && http.needsTls() && !request.peer().isLoopbackAddress()) {
@@ -68,17 +70,20 @@ final class HttpLogins {
           "The cluster takes passwords only over TLS. Use https in schema.registry.listener, or set"
               + " schema.registry.plaintext.sign.in.enable=true behind a proxy that has TLS.");
     }
-    if (header.isPresent() && takesLogins) {
-      try {
-        return new KafkaPrincipal(
-            KafkaPrincipal.USER_TYPE, login(header.get(), request, reply).user());
-      } catch (SignInException e) {
-        throw (e.isLimited() ? ErrorCode.TOO_MANY_REQUESTS : ErrorCode.UNAUTHENTICATED)
-            .because("%s", String.valueOf(e.getMessage()));
+    Client ofCertificate;
+    try {
+      if (header.isPresent() && takesLogins) {
+        Login login = login(header.get(), request, reply);
+        return login.built().isPresent()
+            ? anonymous.withPrincipal(login.built().get())
+            : anonymous.withPrincipal(login.principal());
       }
+      ofCertificate = withCertificate(anonymous, request);
+    } catch (SignInException e) {
+      throw (e.isLimited() ? ErrorCode.TOO_MANY_REQUESTS : ErrorCode.UNAUTHENTICATED)
+          .because("%s", String.valueOf(e.getMessage()));
     }
-    KafkaPrincipal ofCertificate = ofCertificate(request);
-    if (ofCertificate.equals(KafkaPrincipal.ANONYMOUS)
+    if (ofCertificate.principal().equals(KafkaPrincipal.ANONYMOUS)
         && http.needsAuthentication().getAsBoolean()) {
       throw takesLogins
           ? ErrorCode.UNAUTHENTICATED.because(
@@ -90,9 +95,15 @@ final class HttpLogins {
     return ofCertificate;
   }
 
-  private static KafkaPrincipal ofCertificate(Request request) throws IOException {
+  private Client withCertificate(Client anonymous, Request request) throws IOException {
+    Optional<BuiltPrincipal> built =
+        request
+            .sessionWithCertificate()
+            .flatMap(session -> http.logins().buildPrincipal(session, request.peer()));
     try {
-      return request.principal();
+      return built.isPresent()
+          ? anonymous.withPrincipal(built.get())
+          : anonymous.withPrincipal(request.principal());
     } catch (TlsException e) {
       throw ErrorCode.UNAUTHENTICATED.because(
           "The client is refused: %s.", String.valueOf(e.getMessage()));
@@ -112,7 +123,8 @@ final class HttpLogins {
       attempts.refund(request.peer(), credentials);
     }
     Optional<Login> known =
-        lock.locked(() -> Optional.ofNullable(accepted.get(key))).filter(http.logins()::isCurrent);
+        lock.locked(() -> Optional.ofNullable(accepted.get(key)))
+            .filter(http.logins()::mayBeReused);
     List<Login> found = new ArrayList<>(known.stream().toList());
     if (found.isEmpty()
         && !checks.run(

@@ -92,12 +92,8 @@ public final class RegistryPages implements HttpServer.Pages {
     try {
       InetSocketAddress local = http.listener().localAddress();
       Client client =
-          new Client(
-              -1,
-              "",
-              local,
-              new InetSocketAddress(request.peer(), 0),
-              logins.principal(request, reply));
+          logins.authenticate(
+              new Client(-1, "", local, new InetSocketAddress(request.peer(), 0)), request, reply);
       refuseWebPages(request.head(), client);
       try (HeapLease held = HeapLease.of(heap)) {
         SchemaResponse response = serve(request, body(request, held), reply, client);

@@ -139,11 +139,17 @@ public final class RestService {
 
   private Outcome attempt(Target target, Client client, long deadlineNanos) {
     Access access = node.admission().access(client, API);
-    Optional<Outcome> fixed = tryLocalLookupById(target, access);
-    if (fixed.isPresent()) {
-      return fixed.get();
+    Decision decision;
+    try {
+      decision =
+          tryLocalLookupById(target, access)
+              .map(fixed -> new Decision(target.request(), fixed))
+              .orElseGet(() -> decide(target, access));
+    } catch (RestException e) {
+      requireVerdicts(access);
+      throw e;
     }
-    Decision decision = decide(target, access);
+    requireVerdicts(access);
     Outcome local = decision.outcome();
     if (local.change().isEmpty()) {
       return local;
@@ -164,6 +170,13 @@ public final class RestService {
         audit(client, local.change().get(), Errors.REQUEST_TIMED_OUT);
       }
       throw e;
+    }
+  }
+
+  /** Throws if an authorizer plug-in has failed, which the endpoint has seen as a denial. */
+  private static void requireVerdicts(Access access) {
+    if (access.failure().isPresent()) {
+      throw ErrorCode.UNAVAILABLE.because("The authorizer gives no verdict. Try again.");
     }
   }
 

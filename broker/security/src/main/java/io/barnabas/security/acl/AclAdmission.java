@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AclAdmission implements Admission {
   /** Operators configure this logger by its name. */
-  private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.server.AclAdmission");
+  static final Logger LOG = LoggerFactory.getLogger("io.barnabas.server.AclAdmission");
 
   /**
    * The client ID of {@code barnabas acls}. That command and the console may manage ACLs even if no
@@ -130,7 +130,7 @@ public final class AclAdmission implements Admission {
     return !image.get().security().acls().isEmpty();
   }
 
-  private static boolean allows(Access access, AclOperation onCluster) {
+  static boolean allows(Access access, AclOperation onCluster) {
     return onCluster == AclOperation.CLUSTER_ACTION
         ? access.allowsClusterAction()
         : access.allowsOnCluster(onCluster);
@@ -156,6 +156,11 @@ public final class AclAdmission implements Admission {
     audit.recordRefusal(
         new AuditRecord(
             client, ApiKeys.SASL_AUTHENTICATE, "LOGIN", listener, AuditRecord.DENIED, reason));
+  }
+
+  /** Names a resource in the audit. */
+  static String resourceText(ResourceType type, String name) {
+    return type.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + name;
   }
 
   private Verdict decide(SecurityImage security, Check asked) {
@@ -228,12 +233,11 @@ public final class AclAdmission implements Admission {
 
     private AuditRecord record(
         AclOperation operation, ResourceType type, String name, Verdict verdict) {
-      String kind = type.name().toLowerCase(Locale.ROOT).replace('_', ' ');
       return new AuditRecord(
           client,
           api,
           operation.name(),
-          kind + " " + name,
+          resourceText(type, name),
           AuditRecord.DENIED,
           RefusalLog.reason(verdict));
     }

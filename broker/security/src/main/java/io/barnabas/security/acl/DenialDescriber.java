@@ -46,7 +46,7 @@ final class DenialDescriber {
         rule.pattern().patternType() == PatternType.PREFIXED);
   }
 
-  private static Errors error(ResourceType type) {
+  static Errors error(ResourceType type) {
     return switch (type) {
       case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
       case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;

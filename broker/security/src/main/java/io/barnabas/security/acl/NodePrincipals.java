@@ -2,12 +2,14 @@ package io.barnabas.security.acl;
 
 import io.barnabas.api.StartupException;
 import io.barnabas.net.Client;
+import io.barnabas.net.sasl.PluginAccount;
 import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.PluginSettings;
 import java.io.IOException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
@@ -48,7 +50,8 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     boolean isByCertificate = tls.isPresent() && security.sasl(listener).isEmpty();
     if (!security.enforcesAcls()
         || !settings.cluster().hasQuorum()
-        || !(isByCertificate || settings.cluster().isBroker())) {
+        || !(isByCertificate || settings.cluster().isBroker())
+        || isNamedByPlugin(settings, listener)) {
       return new NodePrincipals(superUsers, Optional.empty());
     }
     List<String> own =
@@ -59,6 +62,12 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     if (own.stream().anyMatch(superUsers::contains)) {
       return new NodePrincipals(superUsers, Optional.empty());
     }
+    if (PluginSettings.authorizer(settings.values()).isPresent()) {
+      throw new StartupException(
+          ("Add this node's principal %s to super.users. Nodes must not depend on the authorizer"
+               + " plug-in.")
+              .formatted(String.join(" or ", own)));
+    }
     LOG.warn(
         "super.users lacks this node's principal {}. So each principal that is allowed"
             + " cluster-action can act as any user at the listener {}. Add the principals of all"
@@ -66,6 +75,17 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
         String.join(" or ", own),
         listener);
     return new NodePrincipals(superUsers, Optional.of(listener));
+  }
+
+  /**
+   * Returns whether a plug-in chooses this node's principal, so that the settings do not show it.
+   */
+  private static boolean isNamedByPlugin(NodeSettings settings, String listener) {
+    return PluginSettings.principalBuilder(settings.values(), listener).isPresent()
+        || SecuritySettings.of(settings)
+            .nodesUser()
+            .filter(PluginAccount.class::isInstance)
+            .isPresent();
   }
 
   private static List<String> ownPrincipals(TlsSettings tls) throws StartupException {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -66,6 +67,16 @@ final class RefusalLog {
   /** The line for a refusal; empty if it had one in this period. */
   Optional<String> line(
       Subject subject, AclOperation operation, ResourceType type, String name, Verdict verdict) {
+    return line(subject, operation, type, name, () -> reason(verdict));
+  }
+
+  /** The line for a refusal with this reason; empty if it had one in this period. */
+  Optional<String> line(
+      Subject subject,
+      AclOperation operation,
+      ResourceType type,
+      String name,
+      Supplier<String> reason) {
     String start = name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
     if (checkAndMarkRecent(new Refusal(subject, operation, type, start))) {
       return Optional.empty();
@@ -79,7 +90,7 @@ final class RefusalLog {
                 operation,
                 type,
                 start,
-                reason(verdict),
+                reason.get(),
                 advice(subject, operation));
     String shown = Printable.line(line, MAX_LINE_LENGTH);
     String source = Printable.shortened(subject.principal(), MAX_NAME_LENGTH);

@@ -5,6 +5,7 @@ import static org.apache.kafka.common.acl.AclPermissionType.DENY;
 
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.metadata.security.HostPatterns;
+import io.barnabas.settings.PluginSettings;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +75,14 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
     NO_RULE_FITS,
     /** There is no rule for the resource at all. */
     NO_RULES
+  }
+
+  /**
+   * Returns whether a value of authorizer.class.name names a plug-in, which decides in place of
+   * this class.
+   */
+  public static boolean isPlugin(String className) {
+    return PluginSettings.isPlugin(className);
   }
 
   /** Decides about one operation on one resource. */

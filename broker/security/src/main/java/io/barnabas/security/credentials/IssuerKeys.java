@@ -9,6 +9,7 @@ import io.barnabas.world.World;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The keys of all issuers whose tokens clients may authenticate with. Thread-safe. */
 public final class IssuerKeys implements AutoCloseable {
@@ -19,8 +20,10 @@ public final class IssuerKeys implements AutoCloseable {
    * same configuration share it.
    */
   public IssuerKeys(World world, NodeSettings settings) {
-    SecuritySettings.of(settings)
-        .mechanisms()
+    SecuritySettings security = SecuritySettings.of(settings);
+    Stream.concat(
+            security.mechanisms(),
+            security.controller().sasl().stream().flatMap(sasl -> sasl.mechanisms().stream()))
         .map(SaslSettings.Mechanism::tokens)
         .flatMap(Optional::stream)
         .forEach(tokens -> all.computeIfAbsent(tokens.keys(), keys -> new TokenKeys(world, keys)));

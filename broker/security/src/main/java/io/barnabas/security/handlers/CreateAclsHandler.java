@@ -12,7 +12,8 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -37,13 +38,20 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
-  private final MetadataWriter writer;
-  private final Randomness randomness;
+  private final BiFunction<Call, List<AclBinding>, CompletableFuture<List<CreateAcls.Result>>>
+      store;
 
   CreateAclsHandler(MetadataWriter writer, Randomness randomness) {
+    this((_, acls) -> writer.submit(new CreateAcls(acls, () -> NewIds.generate(randomness))));
+  }
+
+  /**
+   * Creates a handler that passes the valid ACLs to a function, which returns a result for each.
+   */
+  CreateAclsHandler(
+      BiFunction<Call, List<AclBinding>, CompletableFuture<List<CreateAcls.Result>>> store) {
     super(ApiKeys.CREATE_ACLS, 1, 3);
-    this.writer = writer;
-    this.randomness = randomness;
+    this.store = store;
   }
 
   @Override
@@ -62,17 +70,13 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
     }
     Futures.respondWithReason(
         call,
-        writer.submit(new CreateAcls(bindings, this::newId)),
+        store.apply(call, bindings),
         results -> respond(refused, results),
         (error, reason) ->
             respond(
                 refused,
                 Collections.nCopies(
                     bindings.size(), new CreateAcls.Result(error, Optional.of(reason)))));
-  }
-
-  private Uuid newId() {
-    return NewIds.generate(randomness);
   }
 
   private static AclBinding binding(AclCreation creation) {

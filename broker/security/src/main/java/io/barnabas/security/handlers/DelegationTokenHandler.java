@@ -15,6 +15,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * The base of the handlers for delegation tokens. It also gets requests that other nodes forward,
@@ -59,6 +60,11 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
     if (client.principal().tokenAuthenticated()) {
       // Otherwise the holder of a token could get new ones for ever.
       return Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+    }
+    if (!client.principal().getPrincipalType().equals(KafkaPrincipal.USER_TYPE)) {
+      // Tokens know their owners by name, and a principal builder may give another type the same
+      // name.
+      return Errors.INVALID_PRINCIPAL_TYPE;
     }
     return tokens.isPresent() ? Errors.NONE : Errors.DELEGATION_TOKEN_AUTH_DISABLED;
   }

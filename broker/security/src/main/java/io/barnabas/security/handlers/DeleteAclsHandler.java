@@ -9,6 +9,8 @@ import io.barnabas.security.commands.DeleteAcls.FilterResult;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
@@ -25,11 +27,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
-  private final MetadataWriter writer;
+  private final BiFunction<Call, List<AclBindingFilter>, CompletableFuture<List<FilterResult>>>
+      store;
 
   DeleteAclsHandler(MetadataWriter writer) {
+    this((_, filters) -> writer.submit(new DeleteAcls(filters)));
+  }
+
+  /** Creates a handler that passes the filters to a function, which returns a result for each. */
+  DeleteAclsHandler(
+      BiFunction<Call, List<AclBindingFilter>, CompletableFuture<List<FilterResult>>> store) {
     super(ApiKeys.DELETE_ACLS, 1, 3);
-    this.writer = writer;
+    this.store = store;
   }
 
   @Override
@@ -38,7 +47,7 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
         request.filters().stream().map(DeleteAclsHandler::filter).toList();
     Futures.respondWithReason(
         call,
-        writer.submit(new DeleteAcls(filters)),
+        store.apply(call, filters),
         DeleteAclsHandler::toResponse,
         (error, reason) ->
             toResponse(

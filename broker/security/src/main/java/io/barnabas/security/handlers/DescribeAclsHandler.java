@@ -1,14 +1,18 @@
 package io.barnabas.security.handlers;
 
 import io.barnabas.api.Handler;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
@@ -25,11 +29,18 @@ import org.apache.kafka.common.resource.ResourcePattern;
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
-  private final Supplier<ClusterImage> images;
+  private final Function<AclBindingFilter, CompletableFuture<List<AclBinding>>> store;
 
   DescribeAclsHandler(Supplier<ClusterImage> images) {
+    this(filter ->
+        CompletableFuture.completedFuture(
+            images.get().security().acls().values().stream().filter(filter::matches).toList()));
+  }
+
+  /** Creates a handler that gets the matching ACLs from a function. */
+  DescribeAclsHandler(Function<AclBindingFilter, CompletableFuture<List<AclBinding>>> store) {
     super(ApiKeys.DESCRIBE_ACLS, 1, 3);
-    this.images = images;
+    this.store = store;
   }
 
   @Override
@@ -53,15 +64,29 @@ final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
               .setErrorMessage("The filter is of a kind that this node does not know."));
       return;
     }
+    var _ =
+        store
+            .apply(filter)
+            .whenComplete((acls, failure) -> {
+              if (failure == null) {
+                addByResource(acls, response);
+              } else {
+                Throwable cause = FutureFailures.cause(failure);
+                response
+                    .setErrorCode(Errors.forException(cause).code())
+                    .setErrorMessage(cause.getMessage());
+              }
+              call.respond(response);
+            });
+  }
+
+  private static void addByResource(List<AclBinding> acls, DescribeAclsResponseData response) {
     Map<ResourcePattern, List<AclDescription>> found = new LinkedHashMap<>();
-    images.get().security().acls().values().stream()
-        .filter(filter::matches)
-        .forEach(binding ->
-            found
-                .computeIfAbsent(binding.pattern(), pattern -> new ArrayList<>())
-                .add(description(binding.entry())));
-    found.forEach((pattern, acls) -> response.resources().add(resource(pattern, acls)));
-    call.respond(response);
+    acls.forEach(binding ->
+        found
+            .computeIfAbsent(binding.pattern(), _ -> new ArrayList<>())
+            .add(description(binding.entry())));
+    found.forEach((pattern, entries) -> response.resources().add(resource(pattern, entries)));
   }
 
   private static AclDescription description(AccessControlEntry entry) {

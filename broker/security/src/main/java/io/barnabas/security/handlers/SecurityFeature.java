@@ -6,7 +6,9 @@ import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.Route;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.plugins.AuthorizerPlugin;
 import io.barnabas.control.Controller;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.security.commands.TokenExpiry;
 import io.barnabas.security.credentials.DelegationTokens;
 import io.barnabas.security.credentials.StoredCredentials;
@@ -17,6 +19,7 @@ import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The APIs for authentication, ACLs, SCRAM credentials and delegation tokens. */
@@ -26,7 +29,9 @@ public record SecurityFeature(
     Controller controller,
     MetadataWriter writer,
     AuditLog audit,
-    StoredCredentials credentials)
+    StoredCredentials credentials,
+    Optional<AuthorizerPlugin> authorizer,
+    List<Endpoint> endpoints)
     implements Feature {
   @Override
   public List<Route<?>> routes() {
@@ -35,27 +40,40 @@ public record SecurityFeature(
     Optional<DelegationTokenSettings> key = SecuritySettings.of(settings).delegationTokens();
     Optional<DelegationTokens> tokens =
         key.isPresent() ? Optional.of(new DelegationTokens(key.get())) : Optional.empty();
-    return List.of(
-        Route.local(new SaslHandshakeHandler()),
-        Route.local(new SaslAuthenticateHandler()),
-        Route.local(new DescribeAclsHandler(controller::image)),
-        Route.forwarded(new CreateAclsHandler(writer, world.randomness())).audited(auditor),
-        Route.forwarded(new DeleteAclsHandler(writer)).audited(auditor),
-        Route.local(
-            new DescribeUserScramCredentialsHandler(
-                controller::image, SecuritySettings.of(settings))),
-        Route.forwarded(new AlterUserScramCredentialsHandler(writer))
-            .audited(auditor)
-            .onArrival(next -> new NodeUserInterceptor(SecuritySettings.of(settings), next)),
-        interceptedTokenRoute(
-            new DescribeDelegationTokenHandler(controller::image, tokens), Route.Scope.LOCAL),
-        interceptedTokenRoute(
-            new CreateDelegationTokenHandler(writer, world.randomness(), tokens),
-            Route.Scope.FORWARDED),
-        interceptedTokenRoute(
-            new RenewDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED),
-        interceptedTokenRoute(
-            new ExpireDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED));
+    List<Route<?>> others =
+        List.of(
+            Route.local(new SaslHandshakeHandler()),
+            Route.local(new SaslAuthenticateHandler()),
+            Route.local(
+                new DescribeUserScramCredentialsHandler(
+                    controller::image, SecuritySettings.of(settings))),
+            Route.forwarded(new AlterUserScramCredentialsHandler(writer))
+                .audited(auditor)
+                .onArrival(next -> new NodeUserInterceptor(SecuritySettings.of(settings), next)),
+            interceptedTokenRoute(
+                new DescribeDelegationTokenHandler(controller::image, tokens), Route.Scope.LOCAL),
+            interceptedTokenRoute(
+                new CreateDelegationTokenHandler(writer, world.randomness(), tokens),
+                Route.Scope.FORWARDED),
+            interceptedTokenRoute(
+                new RenewDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED),
+            interceptedTokenRoute(
+                new ExpireDelegationTokenHandler(controller, writer, tokens),
+                Route.Scope.FORWARDED));
+    return Stream.concat(aclRoutes(auditor).stream(), others.stream()).toList();
+  }
+
+  private List<Route<?>> aclRoutes(Auditor auditor) {
+    return authorizer.isPresent()
+        ? pluginAcls().routes(auditor)
+        : List.of(
+            Route.local(new DescribeAclsHandler(controller::image)),
+            Route.forwarded(new CreateAclsHandler(writer, world.randomness())).audited(auditor),
+            Route.forwarded(new DeleteAclsHandler(writer)).audited(auditor));
+  }
+
+  private PluginAcls pluginAcls() {
+    return new PluginAcls(authorizer.orElseThrow(), controller::image, writer, world.randomness());
   }
 
   private <Q extends ApiMessage> Route<Q> interceptedTokenRoute(
@@ -68,6 +86,9 @@ public record SecurityFeature(
   @Override
   public void start(Lifecycle lifecycle) {
     controller.onImage(new UnenforcedSecurity(settings)::accept);
+    if (authorizer.isPresent()) {
+      authorizer.get().start(controller.image().clusterId(), endpoints, pluginAcls());
+    }
   }
 
   @Override

@@ -36,7 +36,11 @@ public final class ListenerBinder {
    * @throws StartupException if a port cannot be bound
    */
   public static BoundListeners bind(
-      World world, NodeSettings settings, ListenerNetworks networks, ScramCredentials credentials)
+      World world,
+      NodeSettings settings,
+      ListenerNetworks networks,
+      ScramCredentials credentials,
+      Optional<SecurityPlugins> plugins)
       throws StartupException {
     List<ListenerBinding> ofControllers =
         networks.port().isPresent()
@@ -51,13 +55,34 @@ public final class ListenerBinder {
               Optional.of(networks.of(listener.name())),
               SecuritySettings.of(settings)
                   .sasl(listener.name())
-                  .map(sasl -> new SaslServers(sasl, credentials, networks.issuers()::at))));
+                  .map(sasl -> new SaslServers(sasl, credentials))));
     }
     try {
-      return BoundListeners.bind(world, bindings, ofControllers);
+      return BoundListeners.bind(
+          world,
+          withChecks(bindings, networks, plugins),
+          withChecks(ofControllers, networks, plugins));
     } catch (IOException e) {
       throw new StartupException(StartupException.sentence(e), e);
     }
+  }
+
+  /**
+   * Gives the listeners with SASL the keys of token issuers, and their callback handler plug-ins.
+   */
+  private static List<ListenerBinding> withChecks(
+      List<ListenerBinding> bindings, ListenerNetworks networks, Optional<SecurityPlugins> plugins)
+      throws StartupException {
+    List<ListenerBinding> completed = new ArrayList<>();
+    for (ListenerBinding each : bindings) {
+      Optional<SaslServers> sasl =
+          each.sasl().map(servers -> servers.withKeys(networks.issuers()::at));
+      if (sasl.isPresent() && plugins.isPresent()) {
+        sasl = Optional.of(plugins.get().withHandlers(each.name(), sasl.get()));
+      }
+      completed.add(new ListenerBinding(each.name(), each.address(), each.network(), sasl));
+    }
+    return completed;
   }
 
   /**

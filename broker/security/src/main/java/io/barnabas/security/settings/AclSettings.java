@@ -1,13 +1,13 @@
 package io.barnabas.security.settings;
 
 import static io.barnabas.settings.Declarations.like;
-import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 
 import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.ListenerSettings;
+import io.barnabas.settings.PluginSettings;
 import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.settings.SettingsReader;
@@ -20,26 +20,8 @@ import org.apache.kafka.common.config.ConfigException;
 
 /** The settings of ACLs. */
 final class AclSettings {
-  private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-
-  /** The authorizers of Apache Kafka's releases, which all decide alike. */
-  private static final Set<String> AUTHORIZERS =
-      Set.of(
-          "",
-          STANDARD,
-          "kafka.security.authorizer.AclAuthorizer",
-          "kafka.security.auth.SimpleAclAuthorizer");
-
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-  private static final Setting<String> AUTHORIZER =
-      DECLARE
-          .ofString("authorizer.class.name", "", like("Kafka's own", AclSettings::checkAuthorizer))
-          .doc(
-              LOW,
-              "Set it to Kafka's org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce"
-                  + " ACLs. That class's names in older releases work too. The same at all nodes."
-                  + " Empty means that each client may do everything.");
   private static final Setting<String> SUPER_USERS =
       DECLARE
           .ofString("super.users", "", like("User:NAME;User:NAME", AclSettings::checkUsers))
@@ -55,13 +37,6 @@ final class AclSettings {
   static final Declarations ALL = DECLARE.build(AclSettings::checkNodes);
 
   private AclSettings() {}
-
-  private static void checkAuthorizer(String name, String value) {
-    if (!AUTHORIZERS.contains(value)) {
-      throw new ConfigException(
-          "The setting %s must be %s: no other classes are loaded".formatted(name, STANDARD));
-    }
-  }
 
   private static void checkUsers(String name, String value) {
     if (users(value).stream().anyMatch(user -> user.indexOf(':') <= 0)) {
@@ -92,7 +67,9 @@ final class AclSettings {
     }
     boolean hasOthers = !listeners.listeners().isEmpty();
     // As in Kafka, a cluster without ACLs may allow everyone. The node warns of that.
-    if (hasOthers && !(cluster.isBroker() && values.get(ALLOW_WITHOUT_ACLS))) {
+    boolean allowsEveryone =
+        values.get(ALLOW_WITHOUT_ACLS) && PluginSettings.authorizer(values).isEmpty();
+    if (hasOthers && !(cluster.isBroker() && allowsEveryone)) {
       checkSuperUser(values, listeners, cluster.interBrokerListener(), self);
     }
     // Without SASL on the controller listener, only Kafka requests to it need a super user.
@@ -108,7 +85,9 @@ final class AclSettings {
     Optional<String> name = self.flatMap(SaslAccount::userName);
     boolean isKnown = self.isPresent() ? name.isPresent() : !listeners.hasTls(listener);
     String user = "User:" + name.orElse("ANONYMOUS");
-    if (isKnown && !authorizer(values).superUsers().contains(user)) {
+    if (isKnown
+        && PluginSettings.principalBuilder(values, listener).isEmpty()
+        && !authorizer(values).superUsers().contains(user)) {
       throw new SettingsException(
           "The setting super.users must contain %s, the principal of the nodes at the listener %s."
               .formatted(user, listener));
@@ -116,7 +95,7 @@ final class AclSettings {
   }
 
   static boolean areEnforced(Values values) {
-    return values.text(AUTHORIZER).isPresent();
+    return values.text(PluginSettings.AUTHORIZER).isPresent();
   }
 
   static Authorizer authorizer(Values values) {

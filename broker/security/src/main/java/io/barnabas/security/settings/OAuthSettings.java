@@ -1,12 +1,10 @@
 package io.barnabas.security.settings;
 
-import static io.barnabas.settings.Declarations.like;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
 import io.barnabas.net.sasl.TokenSettings;
 import io.barnabas.settings.Declarations;
-import io.barnabas.settings.MissingFeatures;
 import io.barnabas.settings.Setting;
 import io.barnabas.settings.Setting.Scope;
 import io.barnabas.settings.SettingsException;
@@ -17,16 +15,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.config.ConfigException;
 
 /** The settings of authentication with the tokens of an OIDC issuer (OAUTHBEARER). */
 final class OAuthSettings {
   private static final Set<String> SERVERS = Set.of("http", "https");
-  private static final String OWN_HANDLER = "OAuthBearerValidatorCallbackHandler";
-
-  /** Kafka's default for PLAIN, which files sometimes spell out. */
-  private static final String PLAIN_HANDLER =
-      "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler";
 
   private static final Declarations.Builder DECLARE = new Declarations.Builder(Scope.MECHANISM);
 
@@ -93,32 +85,9 @@ final class OAuthSettings {
           .per(Scope.LISTENER)
           .doc(LOW, "The longest pause after a failed read.");
 
-  static {
-    DECLARE
-        .ofString(
-            "sasl.server.callback.handler.class",
-            "",
-            like("empty or " + OWN_HANDLER, OAuthSettings::checkHandler))
-        .namesClass()
-        .doc(
-            LOW,
-            "The class that checks credentials. The node accepts only Apache Kafka's classes for"
-                + " PLAIN and signed tokens, and makes their checks without this setting, too. It"
-                + " loads no other classes.");
-  }
-
   static final Declarations ALL = DECLARE.build();
 
   private OAuthSettings() {}
-
-  private static void checkHandler(String name, String handler) {
-    boolean isOwn =
-        handler.startsWith("org.apache.kafka.common.security.oauthbearer.")
-            && handler.endsWith("." + OWN_HANDLER);
-    if (!handler.isEmpty() && !isOwn && !handler.equals(PLAIN_HANDLER)) {
-      throw new ConfigException("%s: %s".formatted(name, MissingFeatures.SASL));
-    }
-  }
 
   /**
    * Reads and checks the settings of one listener.

@@ -13,11 +13,13 @@ import static io.barnabas.security.settings.ListenerSasl.MECHANISMS;
 import static io.barnabas.security.settings.ListenerSasl.NODES_MECHANISM;
 
 import io.barnabas.net.sasl.KerberosAccount;
+import io.barnabas.net.sasl.PluginAccount;
 import io.barnabas.net.sasl.SaslAccount;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslSettings.Mechanism;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.sasl.TokenSettings;
+import io.barnabas.settings.PluginSettings;
 import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.settings.Values;
@@ -90,7 +92,7 @@ final class SaslReader {
             "In listeners, %s has SASL: set %s to one or several of %s, not %s."
                 .formatted(listener, MECHANISMS, String.join(", ", SUPPORTED), name));
       }
-      if (!name.equals(PLAIN) || needsPlain || hasPlainUsers()) {
+      if (!name.equals(PLAIN) || needsPlain || hasHandlerPlugin(name) || hasPlainUsers()) {
         mechanisms.add(mechanism(name));
       }
     }
@@ -116,7 +118,7 @@ final class SaslReader {
             case GSSAPI -> !options(GSSAPI).isEmpty();
             default -> name.equals(SCRAM_SHA_256) || name.equals(SCRAM_SHA_512);
           };
-      if (hasUsers || name.equals(self.mechanism())) {
+      if (hasUsers || hasHandlerPlugin(name) || name.equals(self.mechanism())) {
         mechanisms.add(mechanism(name));
       }
     }
@@ -126,7 +128,8 @@ final class SaslReader {
   /** The user as which this node authenticates at the inter-broker listener of other nodes. */
   SaslAccount nodesUser() throws SettingsException {
     String mechanism = nodesMechanism();
-    if (mechanism.equals(OAUTHBEARER) || !enabledMechanisms().contains(mechanism)) {
+    requireTokenLogin(mechanism, NODES_MECHANISM);
+    if (!enabledMechanisms().contains(mechanism)) {
       throw new SettingsException(
           ("Nodes authenticate at the listener %s: set %s to PLAIN, SCRAM or GSSAPI, as one of its"
                   + " %s, which is not %s.")
@@ -147,7 +150,8 @@ final class SaslReader {
   /** The user as which this node authenticates at controller listeners. */
   SaslAccount controllerUser() throws SettingsException {
     String mechanism = values.get(CONTROLLER_MECHANISM);
-    if (mechanism.equals(OAUTHBEARER) || !SUPPORTED.contains(mechanism)) {
+    requireTokenLogin(mechanism, CONTROLLER_MECHANISM);
+    if (!SUPPORTED.contains(mechanism)) {
       throw new SettingsException(
           ("The listener %s has SASL: set %s to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or GSSAPI,"
                   + " not %s.")
@@ -176,12 +180,37 @@ final class SaslReader {
     return isProtocol(mechanism) && SUPPORTED.contains(ofControllers) ? ofControllers : mechanism;
   }
 
+  private boolean hasHandlerPlugin(String mechanism) {
+    return PluginSettings.serverHandler(all, listener, mechanism).isPresent();
+  }
+
+  private boolean hasLoginPlugin(String mechanism) {
+    return PluginSettings.MECHANISMS.contains(mechanism)
+        && !PluginSettings.loginClasses(all, listener, mechanism).isEmpty();
+  }
+
+  /**
+   * Throws if nodes are to authenticate with tokens, but no plug-in fetches one. Kafka would sign
+   * none, and use it anyway.
+   */
+  private void requireTokenLogin(String mechanism, Setting<?> chosenBy) throws SettingsException {
+    if (mechanism.equals(OAUTHBEARER) && !hasLoginPlugin(mechanism)) {
+      throw new SettingsException(
+          ("The setting %s is OAUTHBEARER, so the node needs a token: set %s,"
+                  + " or choose PLAIN or SCRAM.")
+              .formatted(chosenBy, PluginSettings.LOGIN_HANDLER.nameFor(listener, mechanism)));
+    }
+  }
+
   private static boolean isProtocol(String name) {
     return SecurityProtocol.names().contains(name);
   }
 
   private Mechanism mechanism(String name) throws SettingsException {
     Values own = all.forMechanism(listener, name);
+    if (hasHandlerPlugin(name)) {
+      return new Mechanism(name, Map.of(), Optional.empty(), own.get(MAX_SESSION_MS));
+    }
     return new Mechanism(
         name,
         name.equals(PLAIN) ? plainUsers() : Map.of(),
@@ -245,10 +274,13 @@ final class SaslReader {
     if (!unenforced.isEmpty()) {
       throw new SettingsException(
           ("The setting %s has options that no node enforces: %s. A node checks only a token's"
-                  + " signature, times, issuer and audience, and takes the principal from"
-                  + " sasl.oauthbearer.sub.claim.name. Restrict the principals with ACLs, and then"
-                  + " remove these options.")
-              .formatted(JAAS.nameFor(listener, OAUTHBEARER), String.join(", ", unenforced)));
+               + " signature, times, issuer and audience, and takes the principal from"
+               + " sasl.oauthbearer.sub.claim.name. Name the plug-in that enforces them in %s, or"
+               + " restrict the principals with ACLs and then remove these options.")
+              .formatted(
+                  JAAS.nameFor(listener, OAUTHBEARER),
+                  String.join(", ", unenforced),
+                  PluginSettings.SERVER_HANDLER.nameFor(listener, OAUTHBEARER)));
     }
     return tokens;
   }
@@ -294,6 +326,9 @@ final class SaslReader {
   }
 
   private SaslAccount user(String mechanism) throws SettingsException {
+    if (hasLoginPlugin(mechanism)) {
+      return new PluginAccount(mechanism);
+    }
     Map<String, Password> options = options(mechanism);
     Password name = options.get("username");
     Password password = options.get("password");

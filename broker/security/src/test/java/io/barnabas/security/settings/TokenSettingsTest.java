@@ -94,8 +94,6 @@ class TokenSettingsTest {
     "sasl.oauthbearer.jwks.endpoint.url,ftp://h/keys,https://issuer.example.org/keys",
     "sasl.oauthbearer.jwks.endpoint.url,keys.json,file:///etc/keys.json",
     "sasl.oauthbearer.jwks.endpoint.url,a b,file:///etc/keys.json",
-    "listener.name.clients.oauthbearer.sasl.oauthbearer.jwt.validator.class,a.B,no classes of your"
-        + " own",
     "sasl.server.callback.handler.class,org.example.Mine,OAUTHBEARER",
     "listener.name.clients.oauthbearer.sasl.jaas.config,x,OAuthBearerLoginModule required;"
   })
@@ -138,12 +136,11 @@ class TokenSettingsTest {
   }
 
   @Test
-  void nodesDoNotAuthenticateWithTokens() {
+  void nodesNeedALoginToAuthenticateWithTokens() {
     given.put("listeners", "CLIENTS://h:9092,CONTROLLER://h:9093");
     given.put("listener.security.protocol.map", "CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
     given.put("controller.quorum.voters", "1@h:9093");
     given.put("sasl.mechanism.inter.broker.protocol", "OAUTHBEARER");
-    assertThatThrownBy(this::read)
-        .hasMessageContaining("set sasl.mechanism.inter.broker.protocol to PLAIN, SCRAM or GSSAPI");
+    assertThatThrownBy(this::read).hasMessageContaining("so the node needs a token");
   }
 }

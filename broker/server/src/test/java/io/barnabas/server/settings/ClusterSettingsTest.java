@@ -201,8 +201,8 @@ class ClusterSettingsTest {
             + " | CONTROLLER needs one of the security protocols",
         "controller.quorum.voters=1@one:9093;listener.security.protocol.map="
             + "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL | set ssl.keystore.location",
-        QUORUM_SASL + " | set sasl.mechanism.controller.protocol to PLAIN, SCRAM",
-        QUORUM_SASL + ";sasl.mechanism.controller.protocol=OAUTHBEARER | not OAUTHBEARER",
+        QUORUM_SASL + " | in sasl.mechanism.controller.protocol",
+        QUORUM_SASL + ";sasl.mechanism.controller.protocol=OAUTHBEARER | needs a token",
         QUORUM_SASL
             + ";sasl.mechanism.controller.protocol=PLAIN"
             + " | set listener.name.controller.plain.sasl.jaas.config",

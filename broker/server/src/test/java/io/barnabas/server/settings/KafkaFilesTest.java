@@ -44,7 +44,7 @@ class KafkaFilesTest {
         "kraft.mode=true",
         "security.protocol=PLAINTEXT",
         "sasl.mechanism=PLAIN",
-        "opa.authorizer.url=http://opa",
+        "example.policy.limit=7",
         "quota.producer.default=1000",
         "delegation.token.master.key=old",
         "sasl.login.refresh.window.factor=0.7",
@@ -200,6 +200,6 @@ class KafkaFilesTest {
     assertThat(changeable.parse(Map.of("sasl.kerberos.min.time.before.relogin", "58000")))
         .containsEntry("sasl.kerberos.min.time.before.relogin", 58_000L);
     assertThatThrownBy(() -> changeable.parse(Map.of("principal.builder.class", "a.B")))
-        .hasMessageContaining("No other classes");
+        .hasMessageContaining("Only a node's own settings file");
   }
 }

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** One HTTP request. Its body is read only if the handler asks for it. Not thread-safe. */
@@ -58,6 +59,13 @@ public final class Request {
    */
   public KafkaPrincipal principal() throws IOException {
     return connection instanceof TlsConnection tls ? tls.principal() : KafkaPrincipal.ANONYMOUS;
+  }
+
+  /** Returns the TLS session if the client has presented a certificate. */
+  public Optional<SSLSession> sessionWithCertificate() {
+    return connection instanceof TlsConnection tls && !tls.certificates().isEmpty()
+        ? Optional.of(tls.session())
+        : Optional.empty();
   }
 
   /** Returns this server's IP address on the request's connection. */

@@ -1,6 +1,7 @@
 package io.barnabas.net.sasl;
 
 import io.barnabas.world.Printable;
+import org.apache.kafka.common.errors.AuthenticationException;
 
 /** A client could not prove its identity. */
 public final class RefusedAuthenticationException extends Exception {
@@ -29,6 +30,13 @@ public final class RefusedAuthenticationException extends Exception {
   /** Creates the exception for a failure that the client's next attempt may not meet. */
   public static RefusedAuthenticationException temporary(String reason) {
     return new RefusedAuthenticationException("Authentication failed: try again", reason, true);
+  }
+
+  /** Creates the exception for a client that a principal builder plug-in has refused. */
+  public static RefusedAuthenticationException ofPrincipalBuilder(AuthenticationException refusal) {
+    String message = String.valueOf(refusal.getMessage());
+    return new RefusedAuthenticationException(
+        message, "the principal builder refuses it: " + quoted(message));
   }
 
   /**

@@ -1,10 +1,17 @@
 package io.barnabas.net.sasl;
 
+import io.barnabas.net.BuiltPrincipal;
+import io.barnabas.net.Client;
+import io.barnabas.net.PluginException;
+import io.barnabas.net.PrincipalPlugin;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** The server's side of one SASL authentication of one client. Not thread-safe. */
 public final class SaslExchange {
@@ -98,6 +105,26 @@ public final class SaslExchange {
    */
   public String user() throws RefusedAuthenticationException {
     return check.userName(server.getAuthorizationID());
+  }
+
+  /** Returns the identity that the mechanism has authenticated, before any mapping. */
+  public String authorizationId() {
+    return server.getAuthorizationID();
+  }
+
+  /** Has a plug-in build the client's principal. Valid once the exchange is complete. */
+  public BuiltPrincipal buildPrincipal(
+      PrincipalPlugin plugin, Client client, Optional<SSLSession> tls)
+      throws RefusedAuthenticationException {
+    var proved =
+        new KafkaPrincipal(KafkaPrincipal.USER_TYPE, authorizationId(), delegation().isPresent());
+    try {
+      return plugin.build(client.withPrincipal(proved), tls, Optional.of(server));
+    } catch (AuthenticationException e) {
+      throw RefusedAuthenticationException.ofPrincipalBuilder(e);
+    } catch (PluginException e) {
+      throw RefusedAuthenticationException.temporary(e.reason());
+    }
   }
 
   /** The delegation token that the client used. Valid once the exchange is complete. */

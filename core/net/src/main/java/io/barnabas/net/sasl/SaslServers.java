@@ -3,8 +3,10 @@ package io.barnabas.net.sasl;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import javax.security.auth.callback.CallbackHandler;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslServer;
@@ -41,6 +43,7 @@ public final class SaslServers {
   private final SaslSettings settings;
   private final ScramCredentials credentials;
   private final Function<TokenSettings.Keys, TokenKeys> keys;
+  private final Optional<HandlerPlugins> plugins;
 
   /**
    * Creates an instance that checks SCRAM users against the credentials, OAuth tokens with the
@@ -52,6 +55,15 @@ public final class SaslServers {
       SaslSettings settings,
       ScramCredentials credentials,
       Function<TokenSettings.Keys, TokenKeys> keys) {
+    this(settings, credentials, keys, Optional.empty());
+  }
+
+  private SaslServers(
+      SaslSettings settings,
+      ScramCredentials credentials,
+      Function<TokenSettings.Keys, TokenKeys> keys,
+      Optional<HandlerPlugins> plugins) {
+    this.plugins = plugins;
     this.settings = settings;
     this.credentials = credentials;
     this.keys = keys;
@@ -65,6 +77,24 @@ public final class SaslServers {
         _ -> {
           throw new IllegalStateException("This listener takes no tokens");
         });
+  }
+
+  /** Returns a copy that verifies OAuth tokens with these keys. */
+  public SaslServers withKeys(Function<TokenSettings.Keys, TokenKeys> issuers) {
+    return new SaslServers(settings, credentials, issuers, plugins);
+  }
+
+  /** Returns a copy in which plug-ins check the credentials of some mechanisms. */
+  public SaslServers withPlugins(HandlerPlugins handlers) {
+    return new SaslServers(settings, credentials, keys, Optional.of(handlers));
+  }
+
+  /**
+   * Returns whether a plug-in checks the mechanism's credentials, which may then change at any
+   * time.
+   */
+  public boolean hasPlugin(String mechanism) {
+    return plugins.isPresent() && plugins.get().byMechanism().containsKey(mechanism);
   }
 
   public List<String> mechanisms() {
@@ -84,12 +114,14 @@ public final class SaslServers {
    */
   public boolean canVerifyCredentials(String mechanism) {
     return credentials.areLoaded()
+        || hasPlugin(mechanism)
         || !(mechanism.equals(SCRAM_SHA_256) || mechanism.equals(SCRAM_SHA_512));
   }
 
   /** Whether a user that has authenticated with SCRAM has no SCRAM credential left. */
   public boolean isScramUserDeleted(String mechanism, String user) {
     return (mechanism.equals(SCRAM_SHA_256) || mechanism.equals(SCRAM_SHA_512))
+        && !hasPlugin(mechanism)
         && credentials.find(mechanism, user).isEmpty()
         && credentials
             .find(mechanism.equals(SCRAM_SHA_256) ? SCRAM_SHA_512 : SCRAM_SHA_256, user)
@@ -107,6 +139,12 @@ public final class SaslServers {
   private SaslExchange beginExchange(SaslSettings.Mechanism mechanism) {
     if (mechanism.kerberos().isPresent()) {
       return KerberosCheck.beginExchange(mechanism.kerberos().get(), mechanism.maxSessionMs());
+    }
+    if (hasPlugin(mechanism.name())) {
+      HandlerPlugins all = plugins.orElseThrow();
+      CallbackHandler plugin = Objects.requireNonNull(all.byMechanism().get(mechanism.name()));
+      var check = new PluginCheck(all.clock(), plugin, new UserCheck(mechanism, credentials));
+      return new SaslExchange(server(mechanism.name(), check), check, mechanism.maxSessionMs());
     }
     AuthenticationCheck check =
         mechanism

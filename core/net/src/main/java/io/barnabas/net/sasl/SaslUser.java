@@ -5,6 +5,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.Optional;
 import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
 import javax.security.auth.callback.UnsupportedCallbackException;
@@ -40,12 +41,18 @@ public record SaslUser(String mechanism, String name, Password password)
 
   /** Creates the SASL client for one authentication of this user at another node. */
   public SaslClient createSaslClient() throws SaslException {
+    return createSaslClient(mechanism, this::handle);
+  }
+
+  /** Creates a client for PLAIN or SCRAM, which asks the handler for the name and the password. */
+  static SaslClient createSaslClient(String mechanism, CallbackHandler handler)
+      throws SaslException {
     try {
       SaslClient client =
           mechanism.equals(SaslServers.PLAIN)
               ? Sasl.createSaslClient(
-                  new String[] {mechanism}, null, "kafka", null, Map.of(), this::handle)
-              : new ScramSaslClient(ScramMechanism.forMechanismName(mechanism), this::handle);
+                  new String[] {mechanism}, null, "kafka", null, Map.of(), handler)
+              : new ScramSaslClient(ScramMechanism.forMechanismName(mechanism), handler);
       if (client == null) {
         throw new SaslException("This JDK cannot authenticate with " + mechanism);
       }

@@ -1,5 +1,6 @@
 package io.barnabas.net.server;
 
+import io.barnabas.net.BuiltPrincipal;
 import io.barnabas.net.MalformedRequestException;
 import io.barnabas.net.sasl.DelegationCredential;
 import io.barnabas.net.sasl.RefusedAuthenticationException;
@@ -45,6 +46,7 @@ final class Authentication {
   private final SaslServers servers;
   private final LongTokenChecks longTokens;
   private final FailedAuthenticationDelay refusals;
+  private final Optional<PrincipalBuilding> builder;
 
   /**
    * Receives the reason for a failed authentication, even if the client disconnects before the
@@ -69,19 +71,25 @@ final class Authentication {
   private long userLastSeenNanos;
   private volatile @Nullable KafkaPrincipal principal;
 
+  /** The name under which the client has authenticated, which a principal builder may replace. */
+  private String authorizationId = "";
+
+  private Optional<BuiltPrincipal> built = Optional.empty();
+
   /** The delegation token that the client used in its last authentication, if any. */
   private Optional<DelegationCredential> delegation = Optional.empty();
 
   Authentication(
       World world,
       SaslServers servers,
-      LongTokenChecks longTokens,
-      FailedAuthenticationDelay refusals,
+      ServerResources shared,
+      Optional<PrincipalBuilding> builder,
       Consumer<String> failed) {
     this.world = world;
     this.servers = servers;
-    this.longTokens = longTokens;
-    this.refusals = refusals;
+    longTokens = shared.longTokens();
+    refusals = shared.refusals();
+    this.builder = builder;
     this.failed = failed;
   }
 
@@ -91,6 +99,11 @@ final class Authentication {
    */
   Optional<KafkaPrincipal> principal() {
     return Optional.ofNullable(principal);
+  }
+
+  /** Returns what the listener's principal builder has made of the last authentication. */
+  Optional<BuiltPrincipal> builtPrincipal() {
+    return built;
   }
 
   /**
@@ -161,15 +174,14 @@ final class Authentication {
       throw new MalformedRequestException(
           Cause.AUTHENTICATION_FAILED, "its delegation token has ended");
     }
-    KafkaPrincipal user = principal;
-    if (user != null && delegation.isEmpty()) {
-      checkNotDeleted(user, api);
+    if (principal != null && delegation.isEmpty()) {
+      checkNotDeleted(api);
     }
   }
 
-  private void checkNotDeleted(KafkaPrincipal user, short api) throws MalformedRequestException {
+  private void checkNotDeleted(short api) throws MalformedRequestException {
     long nowNanos = world.clock().nanoTime();
-    if (!servers.isScramUserDeleted(mechanism, user.getName())) {
+    if (!servers.isScramUserDeleted(mechanism, authorizationId)) {
       userLastSeenNanos = nowNanos;
     } else if (!CLEANUP_APIS.contains(api) || nowNanos - userLastSeenNanos > CLEANUP_NANOS) {
       throw new MalformedRequestException(Cause.AUTHENTICATION_FAILED, "its user was deleted");
@@ -298,9 +310,13 @@ final class Authentication {
   }
 
   private void complete(SaslExchange current) throws RefusedAuthenticationException {
+    Optional<BuiltPrincipal> ofPlugin =
+        builder.isPresent() ? Optional.of(builder.get().afterSasl(current)) : Optional.empty();
     KafkaPrincipal proved =
-        new KafkaPrincipal(
-            KafkaPrincipal.USER_TYPE, current.user(), current.delegation().isPresent());
+        ofPlugin.isPresent()
+            ? ofPlugin.get().plain()
+            : new KafkaPrincipal(
+                KafkaPrincipal.USER_TYPE, current.user(), current.delegation().isPresent());
     KafkaPrincipal before = principal;
     if (before != null && !before.equals(proved)) {
       throw reauthenticationFailure(
@@ -311,6 +327,8 @@ final class Authentication {
     userLastSeenNanos = world.clock().nanoTime();
     mechanism = current.mechanism();
     delegation = current.delegation();
+    authorizationId = current.authorizationId();
+    built = ofPlugin;
     principal = proved;
     exchange = null;
     usesRawTokens = false;

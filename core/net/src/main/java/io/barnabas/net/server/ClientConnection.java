@@ -5,6 +5,7 @@ import io.barnabas.net.ClientSoftware;
 import io.barnabas.net.ErrorResponses;
 import io.barnabas.net.MalformedRequestException;
 import io.barnabas.net.NodeConnection;
+import io.barnabas.net.PrincipalPlugin;
 import io.barnabas.net.clients.ConnectionTracker;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.NoMemoryException;
@@ -61,6 +62,7 @@ final class ClientConnection {
   private final ProduceBurst burst;
   private final WaitingMemory.Account memory;
   private final ConnectionTracker tracker;
+  private final Optional<PrincipalBuilding> builder;
 
   /** The connection's SASL state, or null if the listener does not use SASL. */
   private final @Nullable Authentication authentication;
@@ -93,7 +95,13 @@ final class ClientConnection {
     memory =
         shared.waiting().openAccount(() -> end("it has waited longest, and the heap is scarce"));
     tracker = shared.clients().newConnectionTracker();
-    authentication = serving.newAuthentication(shared, this::onCredentialsRefused).orElse(null);
+    Optional<PrincipalPlugin> plugin = shared.admission().principalBuilder(client.listenerName());
+    builder =
+        plugin.isPresent()
+            ? Optional.of(new PrincipalBuilding(plugin.get(), client, connection))
+            : Optional.empty();
+    authentication =
+        serving.newAuthentication(shared, builder, this::onCredentialsRefused).orElse(null);
     session =
         new Session(client, responses, readPauses, burst, shared.admission(), shared.counters());
     frames =
@@ -340,11 +348,15 @@ final class ClientConnection {
   private void readUntilEnd() throws IOException, CloseException {
     if (connection instanceof TlsConnection tls) {
       tls.ensureHandshake();
-      if (authentication == null) {
+    }
+    if (authentication == null) {
+      if (builder.isPresent()) {
+        session = session.withPrincipal(builder.get().withoutSasl());
+      } else if (connection instanceof TlsConnection tls) {
         session = session.withPrincipal(tls.principal());
+      } else if (connection instanceof NodeConnection node) {
+        session = session.withPrincipal(node.principal());
       }
-    } else if (connection instanceof NodeConnection node && authentication == null) {
-      session = session.withPrincipal(node.principal());
     }
     try {
       while (!draining && !responses.isEnded() && frames.readNextFrame()) {
@@ -468,6 +480,7 @@ final class ClientConnection {
    */
   private void applyAuthenticationState(Authentication changed) {
     changed.principal().ifPresent(principal -> session = session.withPrincipal(principal));
+    changed.builtPrincipal().ifPresent(built -> session = session.withPrincipal(built));
     frames.setFrameLimits(
         changed.expectsRawToken(),
         isAuthenticated() ? shared.limits().maxRequestBytes() : changed.maxTokenBytes(),
@@ -519,7 +532,7 @@ final class ClientConnection {
    */
   private boolean rejectIfNotAdmitted(RequestDispatcher.Incoming incoming) {
     PendingCall call = incoming.call();
-    Errors error = shared.admission().admit(client(), call.clientId(), call.api(), call.activity());
+    Errors error = shared.admission().admit(client(), call, call.activity());
     if (error == Errors.NONE) {
       return false;
     }

@@ -1,5 +1,6 @@
 package io.barnabas.net.server;
 
+import io.barnabas.net.RequestHeading;
 import io.barnabas.net.memory.RequestBytes;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,7 +15,8 @@ import org.apache.kafka.common.requests.RequestHeader;
  * @param clientId empty if the header has none
  */
 public record EnclosedRequest(
-    ApiKeys api, short version, int correlationId, String clientId, ApiMessage message) {
+    ApiKeys api, short version, int correlationId, String clientId, ApiMessage message)
+    implements RequestHeading {
 
   public static ByteBuffer write(ApiKeys api, short version, String clientId, ApiMessage message) {
     RequestHeader header = new RequestHeader(api, version, clientId, 0);

@@ -61,9 +61,9 @@ final class ListenerApis {
    * Creates the SASL state for a new connection, or returns empty if the listener does not use
    * SASL.
    */
-  Optional<Authentication> newAuthentication(ServerResources shared, Consumer<String> failed) {
-    return sasl.map(servers ->
-        new Authentication(world, servers, shared.longTokens(), shared.refusals(), failed));
+  Optional<Authentication> newAuthentication(
+      ServerResources shared, Optional<PrincipalBuilding> builder, Consumer<String> failed) {
+    return sasl.map(servers -> new Authentication(world, servers, shared, builder, failed));
   }
 
   /**

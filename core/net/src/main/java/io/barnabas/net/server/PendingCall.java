@@ -4,6 +4,7 @@ import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.net.ClientActivity;
+import io.barnabas.net.RequestHeading;
 import io.barnabas.net.clients.TrackedClient;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.WaitingMemory;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * One request of a client connection, from its parsing until its response is written. The monitor
  * of the connection's response queue guards its state.
  */
-final class PendingCall implements Call {
+final class PendingCall implements Call, RequestHeading {
   /**
    * The factor from a response's serialised length to its estimated heap, which includes its
    * objects and the copies of its strings.
@@ -38,6 +39,9 @@ final class PendingCall implements Call {
   private final long receivedNanos;
   private volatile long handledNanos;
   private volatile boolean isOfFollower;
+
+  /** The latest permissions of this request if an authorizer plug-in decides them, or else null. */
+  private volatile @Nullable Access pluginAccess;
 
   enum State {
     /** The handler has not responded yet. */
@@ -417,11 +421,13 @@ final class PendingCall implements Call {
         .beginSampleIfDue(api, isOfFollower, readyNanos, queuedNanos);
   }
 
-  ApiKeys api() {
+  @Override
+  public ApiKeys api() {
     return api;
   }
 
-  int correlationId() {
+  @Override
+  public int correlationId() {
     return correlationId;
   }
 
@@ -442,7 +448,30 @@ final class PendingCall implements Call {
 
   @Override
   public Access access() {
-    return session.admission().access(session.client(), api, activity());
+    // A plug-in is asked once for each request, as in Kafka, but again for each read of a fetch.
+    Access earlier = pluginAccess;
+    if (earlier != null && (api != ApiKeys.FETCH || earlier.failure().isPresent())) {
+      return earlier;
+    }
+    Access access = session.admission().accessFor(session.client(), this, activity());
+    if (access.mayWait()) {
+      pluginAccess = access;
+    }
+    return access;
+  }
+
+  /**
+   * Closes the connection and drops the response if an authorizer plug-in has failed for this
+   * request. The client then tries again, which it would not after a denial.
+   */
+  private boolean closeIfAuthorizerFailed(ApiMessage message) {
+    Access access = pluginAccess;
+    if (access == null || access.failure().isEmpty()) {
+      return false;
+    }
+    ResponseRecords.close(message);
+    close(access.failure().orElseThrow());
+    return true;
   }
 
   @Override
@@ -463,12 +492,18 @@ final class PendingCall implements Call {
 
   @Override
   public void respond(ApiMessage message) {
+    if (closeIfAuthorizerFailed(message)) {
+      return;
+    }
     releaseQueuedHeap();
     session.responses().completeCall(this, message, null);
   }
 
   @Override
   public void respondOnCurrentThread(ApiMessage message) {
+    if (closeIfAuthorizerFailed(message)) {
+      return;
+    }
     releaseQueuedHeap();
     session.responses().respondOnCurrentThread(this, message);
   }

@@ -1,6 +1,7 @@
 package io.barnabas.net.server;
 
 import io.barnabas.net.Admission;
+import io.barnabas.net.BuiltPrincipal;
 import io.barnabas.net.Client;
 import io.barnabas.net.ClientSoftware;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -21,6 +22,12 @@ record Session(
 
   /** Returns a copy of this session whose client has the given authenticated principal. */
   Session withPrincipal(KafkaPrincipal principal) {
+    return new Session(
+        client.withPrincipal(principal), responses, readPauses, burst, admission, counters);
+  }
+
+  /** Returns a copy of this session whose client has the principal that a plug-in has built. */
+  Session withPrincipal(BuiltPrincipal principal) {
     return new Session(
         client.withPrincipal(principal), responses, readPauses, burst, admission, counters);
   }

@@ -14,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
@@ -102,6 +103,11 @@ public final class TlsConnection extends ForwardingConnection {
     } catch (SSLPeerUnverifiedException _) {
       return List.of();
     }
+  }
+
+  /** Returns the TLS session. Valid after the handshake. */
+  public SSLSession session() {
+    return engine.getSession();
   }
 
   Connection stream() {

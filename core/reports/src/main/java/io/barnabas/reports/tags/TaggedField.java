@@ -35,6 +35,7 @@ public enum TaggedField {
   NODE_USER("DescribeUserScramCredentialsResponse", 10_030, "nodes authenticate as this user"),
   SUPER_USER("DescribeUserScramCredentialsResponse", 10_031, "this user is a super user"),
   CALLING_USER("DescribeUserScramCredentialsResponse", 10_032, "this user sent the request"),
+  BUILT_PRINCIPAL("EnvelopeRequest", 10_000, "the principal, as a principal builder serialized it"),
   IMAGE_VERSION("EnvelopeResponse", 10_000, "the version of the controller's metadata image"),
   USED_EPOCH("BrokerRegistrationRequest", 10_000, "the broker epoch of the files' last use"),
   UNFLUSHED_TOPICS("BrokerRegistrationRequest", 10_001, "topics that may have lost records"),

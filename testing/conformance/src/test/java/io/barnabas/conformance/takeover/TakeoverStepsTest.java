@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.barnabas.conformance.RecordingPlugins;
 import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.harness.Configs;
 import io.barnabas.harness.KafkaRelease;
@@ -272,13 +273,20 @@ class TakeoverStepsTest {
       textBlock =
           """
           sasl.enabled.mechanisms  | GSSAPI                            | no keytab
-          authorizer.class.name    | org.example.Authorizer            | no other classes
+          authorizer.class.name    | org.example.Authorizer            | is in none of the
           node.id                  | 2                                 | Set node.id=1
           controller.quorum.voters | 1@127.0.0.1:9093,2@127.0.0.1:9094 | a majority
           """)
   void settingsThatDoNotFitAreRefused(String name, String value, String reason) throws Exception {
     copy.set(name, value);
     assertRefused(TAKE_OVER, reason);
+  }
+
+  @Test
+  void aPluginWhoseClassIsThereIsNoObstacle() throws Exception {
+    copy.set("create.topic.policy.class.name", RecordingPlugins.Policy.class.getName());
+    copy.set("example.policy.file", "questions");
+    assertThat(copy.call(TAKE_OVER).obstacles()).isEmpty();
   }
 
   @Test

@@ -20,7 +20,7 @@ const HOST_HINT = 'An address, a range such as 10.0.0.0/8, or * for any.';
 const LOCK_OUT =
   'After this change you can no longer manage ACLs. Another administrator would have to undo it.';
 const NO_SETTINGS =
-  "You may not read the nodes' settings, so this ignores super users and resources without ACLs.";
+  "You may not read the nodes' settings, or an authorizer plug-in decides. So this counts only ACLs.";
 const NAME_HINT = 'As an exact name, * means all.';
 const NEW_ACL = {
   principal: '',

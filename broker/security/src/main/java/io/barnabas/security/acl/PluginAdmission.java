@@ -1,0 +1,237 @@
+package io.barnabas.security.acl;
+
+import io.barnabas.api.StartupException;
+import io.barnabas.api.audit.AuditRecord;
+import io.barnabas.api.audit.AuditTrail;
+import io.barnabas.api.plugins.AuthorizerPlugin;
+import io.barnabas.net.Access;
+import io.barnabas.net.Admission;
+import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
+import io.barnabas.net.PluginException;
+import io.barnabas.net.PrincipalPlugin;
+import io.barnabas.net.RefusedRequest;
+import io.barnabas.net.RequestHeading;
+import io.barnabas.reports.clients.Refusal;
+import io.barnabas.security.authorizer.Authorizer.Subject;
+import io.barnabas.security.listeners.SecurityPlugins;
+import io.barnabas.security.settings.SecuritySettings;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.Action;
+
+/**
+ * The admission of a node with plug-ins. An authorizer plug-in decides for all clients except super
+ * users, so the nodes themselves never depend on it. Without one, the ACLs decide. Thread-safe.
+ */
+public final class PluginAdmission implements Admission {
+  private static final String DENIED = "the authorizer plug-in denies it";
+  private static final String NOT_A_NODE = "requests between nodes need a super user";
+
+  private final AclAdmission acls;
+  private final Optional<AuthorizerPlugin> authorizer;
+  private final Map<String, PrincipalPlugin> builders;
+  private final Set<String> superUsers;
+  private final RefusalLog refusals;
+  private final AuditTrail audit;
+
+  /** Wraps the built-in admission, and loads the listeners' principal builders. */
+  public PluginAdmission(
+      AclAdmission acls,
+      Optional<AuthorizerPlugin> authorizer,
+      SecurityPlugins plugins,
+      AuditTrail audit)
+      throws StartupException {
+    this.acls = acls;
+    this.authorizer = authorizer;
+    this.audit = audit;
+    builders = Map.copyOf(plugins.loadPrincipalBuilders());
+    superUsers = SecuritySettings.of(plugins.settings()).authorizer().superUsers();
+    refusals = new RefusalLog(plugins.clock(), true);
+  }
+
+  @Override
+  public Optional<PrincipalPlugin> principalBuilder(String listener) {
+    return Optional.ofNullable(builders.get(listener));
+  }
+
+  @Override
+  public void loginFailed(Client client, String reason) {
+    acls.loginFailed(client, reason);
+  }
+
+  @Override
+  public Errors admit(Client client, String clientId, ApiKeys api) {
+    return admit(
+        client, RequestHeading.of(api, api.latestVersion(), clientId), ClientActivity.NONE);
+  }
+
+  @Override
+  public Errors admit(Client client, RequestHeading request, ClientActivity activity) {
+    if (authorizer.isEmpty()) {
+      return acls.admit(client, request, activity);
+    }
+    Optional<AclOperation> needed = ClusterOperations.neededFor(request.api());
+    if (needed.isEmpty()) {
+      return Errors.NONE;
+    }
+    Access access = accessFor(client, request, activity);
+    if (AclAdmission.allows(access, needed.get())) {
+      return Errors.NONE;
+    }
+    return access.failure().isPresent()
+        ? Errors.REQUEST_TIMED_OUT
+        : Errors.CLUSTER_AUTHORIZATION_FAILED;
+  }
+
+  @Override
+  public Access access(Client client, ApiKeys api) {
+    return accessFor(client, RequestHeading.of(api, api.latestVersion(), ""), ClientActivity.NONE);
+  }
+
+  @Override
+  public Access accessFor(Client client, RequestHeading request, ClientActivity activity) {
+    if (authorizer.isEmpty()) {
+      return acls.accessFor(client, request, activity);
+    }
+    return superUsers.contains(client.principal().toString())
+        ? Access.UNLIMITED
+        : new PluginAccess(authorizer.get(), client, request, activity);
+  }
+
+  /**
+   * The permissions for one request, or for one read of a fetch. Verdicts are kept only that long,
+   * because the plug-in's rules may change at any time.
+   */
+  private final class PluginAccess implements Access {
+    private final AuthorizerPlugin plugin;
+    private final Client client;
+    private final RequestHeading request;
+    private final ClientActivity activity;
+    private final Map<Check, Boolean> verdicts = new ConcurrentHashMap<>();
+    private volatile Optional<String> failure = Optional.empty();
+
+    PluginAccess(
+        AuthorizerPlugin plugin, Client client, RequestHeading request, ClientActivity activity) {
+      this.plugin = plugin;
+      this.client = client;
+      this.request = request;
+      this.activity = activity;
+    }
+
+    @Override
+    public boolean mayWait() {
+      return true;
+    }
+
+    @Override
+    public Optional<String> failure() {
+      return failure;
+    }
+
+    @Override
+    public boolean allows(AclOperation operation, ResourceType type, String name) {
+      boolean isAllowed = decide(new Check(operation, type, name), /* logsDenial= */ true);
+      if (!isAllowed && failure.isEmpty()) {
+        recordDenial(operation, type, name, DENIED);
+      }
+      return isAllowed;
+    }
+
+    @Override
+    public boolean allowsInListing(AclOperation operation, ResourceType type, String name) {
+      return decide(new Check(operation, type, name), /* logsDenial= */ false);
+    }
+
+    /** Counts every denial as explicit, because a plug-in does not say why it denies. */
+    @Override
+    public boolean denies(AclOperation operation, ResourceType type, String name) {
+      return !allowsInListing(operation, type, name);
+    }
+
+    @Override
+    public boolean allowsOnAnyResource(AclOperation operation, ResourceType type) {
+      return ask(asker -> plugin.allowsOnAnyResource(asker, request, operation, type));
+    }
+
+    @Override
+    public boolean allowsClusterAction() {
+      recordDenial(
+          AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME, NOT_A_NODE);
+      return false;
+    }
+
+    @Override
+    public boolean hasClusterActionUnlogged() {
+      return false;
+    }
+
+    private boolean decide(Check check, boolean logsDenial) {
+      Boolean known = verdicts.get(check);
+      if (known != null) {
+        return known && failure.isEmpty();
+      }
+      var resource = new ResourcePattern(check.type(), check.name(), PatternType.LITERAL);
+      var action = new Action(check.operation(), resource, 1, true, logsDenial);
+      boolean isAllowed = ask(asker -> plugin.allows(asker, request, action));
+      verdicts.put(check, isAllowed);
+      return isAllowed;
+    }
+
+    /**
+     * Asks the plug-in, unless it has failed for this request. The web console's requests come from
+     * a node's address, so they must also be allowed for the address of the browser.
+     */
+    private boolean ask(Predicate<Client> question) {
+      try {
+        return failure.isEmpty()
+            && question.test(client)
+            && client.atBrowser(request.clientId()).stream().allMatch(question);
+      } catch (PluginException e) {
+        failure = Optional.of(e.reason());
+        return false;
+      }
+    }
+
+    private void recordDenial(
+        AclOperation operation, ResourceType type, String name, String reason) {
+      var subject = new Subject(client.principal().toString(), client.host());
+      refusals.line(subject, operation, type, name, () -> reason).ifPresent(AclAdmission.LOG::info);
+      activity.recordRefusal(
+          RefusedRequest.of(request.api(), DenialDescriber.error(type))
+              .withResource(new Refusal.Resource(type.name(), name))
+              .withMessage("%s is not allowed: %s.".formatted(operation, reason)));
+      if (audit.isOn()) {
+        audit.recordRefusal(
+            new AuditRecord(
+                client,
+                request.api(),
+                operation.name(),
+                AclAdmission.resourceText(type, name),
+                AuditRecord.DENIED,
+                reason));
+      }
+    }
+  }
+
+  private record Check(AclOperation operation, ResourceType type, String name)
+      implements Comparable<Check> {
+    /**
+     * Orders checks by name, which keeps a hash map fast if a client chooses names that collide.
+     */
+    @Override
+    public int compareTo(Check other) {
+      return name.compareTo(other.name);
+    }
+  }
+}
