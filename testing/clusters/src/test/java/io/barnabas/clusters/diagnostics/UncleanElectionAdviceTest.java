@@ -182,6 +182,8 @@ class UncleanElectionAdviceTest {
       assertThat(results)
           .containsExactly(new LeaderElections.Unclean(FIRST, true, preview.chosen()));
       await("it is served", () -> logEnd(FIRST).isPresent());
+      // Any broker may respond to the next queries, so all must have applied the election.
+      sleep(1_000);
       assertThat(preview().isWaiting()).isFalse();
       assertThat(status().withoutLeader()).contains(1L);
       return preview;
