@@ -244,7 +244,7 @@ final class GivenSettings {
     }
     effectiveSettings.put(here, value);
     written.put(here, name);
-    return new GivenSetting(name, Use.OTHER_NAME, "It is %s here.".formatted(here));
+    return new GivenSetting(name, Use.OTHER_NAME, "Barnabas applies it as %s.".formatted(here));
   }
 
   private GivenSetting classifyKafkaOnly(

@@ -118,6 +118,9 @@ final class YamlReader {
             .orElse("");
     int space = text.indexOf('\u00a0');
     String hint = space < 0 ? "" : " Line %s has a no-break space.".formatted(lineAt(text, space));
+    if (hint.isEmpty() && String.valueOf(failure.getProblem()).startsWith("mapping values")) {
+      hint = " Check the indentation and the space after each colon, also in the line before.";
+    }
     return error(
         line, "This is not valid YAML: %s%s.%s".formatted(failure.getProblem(), context, hint));
   }

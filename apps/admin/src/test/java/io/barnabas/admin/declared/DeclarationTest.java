@@ -114,6 +114,7 @@ class DeclarationTest implements Inputs {
           topics:~  a: {absent: true, replicas: 1}     | f:2: topics > a > absent: What is absent
           topics:~  a b:                               | f:2: topics > a b: Topic name is invalid
           topics:~\ta:                                 | f:2: topics: This is not valid YAML
+          topics:~  a:~    replicas:1~    partitions: 2 | f:4: topics: This is not valid YAML: mapping values are not allowed here. Check the indentation
           topics:~  a: {replicas: 1~  b:               | f:3: topics > a: This is not valid YAML
           topics:~\u00a0 a:                            | f:2: This text begins with U+00A0
           users:~  “a”:                                | f:2: users: This text begins with U+201C

@@ -107,7 +107,7 @@ class StartSettingsTest {
     assertThat(read.logDirs()).containsExactly(Path.of("/b"));
     assertThat(settings.warning(read).orElseThrow())
         .startsWith("These settings change nothing here: num.io.threads, zookeeper.connect.")
-        .contains("a cluster of its own", "broker.id: It is node.id here.")
+        .contains("a cluster of its own", "broker.id: Barnabas applies it as node.id.")
         .endsWith("node.properties.");
     StartSettings plain = settings("node.id=3\n", Map.of());
     assertThat(plain.warning(plain.read())).isEmpty();

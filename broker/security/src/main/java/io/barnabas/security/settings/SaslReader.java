@@ -246,7 +246,8 @@ final class SaslReader {
     String file = System.getProperty(JaasUtils.JAVA_LOGIN_CONFIG_PARAM);
     String aboutFile =
         file == null
-            ? "give a JAAS file in the Java option " + JaasUtils.JAVA_LOGIN_CONFIG_PARAM
+            ? "give a JAAS file with BARNABAS_JVM_OPTIONS=-D%s=FILE"
+                .formatted(JaasUtils.JAVA_LOGIN_CONFIG_PARAM)
             : "check that the JAAS file %s is readable and has them in a valid section KafkaServer"
                 .formatted(file);
     return new SettingsException(
