@@ -3,7 +3,7 @@ package io.barnabas.console;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.ReplicationHealth;
+import io.barnabas.replica.manager.ReplicationHealth;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.server.NodeWatch.Stage;

@@ -43,6 +43,11 @@ public record InterceptedCall(
   }
 
   @Override
+  public void excludeFromRequestTime(long nanos) {
+    call.excludeFromRequestTime(nanos);
+  }
+
+  @Override
   public short version() {
     return call.version();
   }

@@ -1,10 +1,10 @@
 package io.barnabas.diagnostics;
 
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.ReplicationHealth;
 import io.barnabas.replica.TrafficCounters;
 import io.barnabas.replica.TrafficCounters.Kind;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.replica.manager.ReplicationHealth;
 import io.barnabas.reports.node.SamplesQuery;
 import io.barnabas.reports.node.SamplesReport;
 import io.barnabas.reports.node.SamplesReport.Sample;

@@ -266,10 +266,10 @@ record TopicReports(
         storage.stateOf(directory),
         replica.followerThrottle().applies(),
         replica.replication().fetchError().map(reason),
-        followers.stream().map(TopicReports::follower).toList());
+        followers.stream().map(position -> follower(replica, position)).toList());
   }
 
-  private static ReplicaReport.Follower follower(FollowerPosition position) {
+  private static ReplicaReport.Follower follower(Replica leader, FollowerPosition position) {
     LogBounds log = position.log();
     return new ReplicaReport.Follower(
         position.node(),
@@ -279,7 +279,8 @@ record TopicReports(
             ? OptionalLong.empty()
             : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(position.sinceFetchNanos())),
         TimeUnit.NANOSECONDS.toMillis(position.sinceCaughtUpNanos()),
-        position.isStuck());
+        position.isStuck(),
+        leader.isStreamedTo(position.node()));
   }
 
   RetentionReport retention(RetentionQuery query, Call call) {

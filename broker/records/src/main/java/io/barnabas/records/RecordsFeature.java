@@ -13,6 +13,8 @@ import io.barnabas.records.fetch.FetchQuotaHandler;
 import io.barnabas.records.produce.ProduceHandler;
 import io.barnabas.records.produce.ProduceQuotaHandler;
 import io.barnabas.records.replication.RepairRequests;
+import io.barnabas.records.stream.StreamHandler;
+import io.barnabas.records.stream.StreamMode;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.util.List;
@@ -29,17 +31,18 @@ public record RecordsFeature(
     Quotas quotas,
     TransactionVerifier verifier,
     FetchLimits limits,
+    Supplier<StreamMode> streamMode,
     ProduceChecks checks)
     implements Feature {
 
   @Override
   public List<Route<?>> routes() {
+    var fetches = new FetchQuotaHandler(quotas, new FetchHandler(world, replicas, images, limits));
     return List.of(
         // The node's own writes have no connection that a quota could pause.
         Route.local(new ProduceHandler(world, replicas, images, verifier, checks))
             .onArrival(next -> new ProduceQuotaHandler(quotas, next)),
-        Route.local(
-            new FetchQuotaHandler(quotas, new FetchHandler(world, replicas, images, limits))),
+        Route.local(new StreamHandler(world, replicas, images, limits, streamMode, fetches)),
         Route.local(new ListOffsetsHandler(world, replicas)),
         Route.local(new OffsetForLeaderEpochHandler(replicas)),
         Route.local(new DeleteRecordsHandler(world, replicas)).audited(new RecordDeletions()),

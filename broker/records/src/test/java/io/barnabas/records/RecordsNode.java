@@ -5,6 +5,7 @@ import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.records.fetch.FetchLimits;
+import io.barnabas.records.stream.StreamMode;
 import io.barnabas.world.World;
 
 /** Runs tests on a node that serves the APIs for records. */
@@ -24,6 +25,7 @@ public final class RecordsNode {
                   new Quotas(node.world.clock(), node::image),
                   new TransactionVerifier(node.world, node.coordinator),
                   new FetchLimits(1 << 20, sessionSlots, "PLAINTEXT"::equals, true),
+                  () -> StreamMode.ALWAYS,
                   ProduceChecks.NONE));
           body.run(node);
         });

@@ -105,6 +105,7 @@ public final class NodeCatalog {
           NetworkDeclarations.TLS_BUFFERS,
           RecordsDeclarations.FETCH_SESSIONS,
           RecordsDeclarations.FOLLOWER_SESSIONS,
+          RecordsDeclarations.STREAM_WINDOWS,
           NetworkDeclarations.PARTITION_REQUESTS,
           NetworkDeclarations.LOGIN_REQUESTS,
           NetworkDeclarations.REQUESTS,

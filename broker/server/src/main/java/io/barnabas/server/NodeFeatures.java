@@ -43,6 +43,7 @@ import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.ShareStateFeature;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
+import io.barnabas.records.replication.ReplicationSettings;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.schemas.SchemaRegistry;
 import io.barnabas.schemas.SchemaSettings;
@@ -98,6 +99,7 @@ record NodeFeatures(
     lifecycle.add("The connections to coordinators", coordinators);
     TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
     FetchLimits limits = FetchLimits.of(settings, security.listenersForNodes());
+    var streamMode = ReplicationSettings.streamMode(live, images);
     QueuesFeature queues =
         new QueuesFeature(world, live, images, replicas, client, quotas, limits.fetchMaxBytes());
     var shareState = new ShareStateFeature(world, settings, controller, replicas);
@@ -117,7 +119,8 @@ record NodeFeatures(
     var diagnostics = new DiagnosticsFeature(world, live, controller, storage);
     List<Feature> features =
         List.of(
-            new RecordsFeature(world, images, replicas, quotas, verifier, limits, schemas),
+            new RecordsFeature(
+                world, images, replicas, quotas, verifier, limits, streamMode, schemas),
             new DiscoveryFeature(settings, images, replicas, client, SharePartitionKey::canonical),
             new TopicsFeature(world.randomness(), live, images, writer, quotas, policies),
             new PartitionsFeature(world, settings, controller, writer, replicaEnds()),

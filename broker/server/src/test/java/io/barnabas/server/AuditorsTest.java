@@ -19,6 +19,7 @@ import io.barnabas.groups.GroupsFeature;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
+import io.barnabas.records.stream.StreamMode;
 import io.barnabas.security.credentials.StoredCredentials;
 import io.barnabas.security.handlers.SecurityFeature;
 import java.util.ArrayList;
@@ -91,6 +92,7 @@ class AuditorsTest {
                   node.quotas(),
                   verifier,
                   FetchLimits.of(node.settings().atStart(), Set.of()),
+                  () -> StreamMode.NEVER,
                   ProduceChecks.NONE),
               new TopicsFeature(
                   node.world().randomness(),

@@ -6,8 +6,6 @@ import static io.barnabas.api.simulated.Wire.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.api.ProduceChecks;
-import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
@@ -22,8 +20,6 @@ import io.barnabas.groups.state.GroupsState;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.producer.VerificationGuard;
-import io.barnabas.records.RecordsFeature;
-import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
 import io.barnabas.settings.NodeSettings;
@@ -92,13 +88,7 @@ class TransactionHandlersTest {
     DataNode.with(
         world,
         node -> {
-          var quotas = new Quotas(node.world.clock(), node::image);
-          var verifier = new TransactionVerifier(node.world, node.coordinator);
-          var limits = new FetchLimits(1 << 20, 10, "PLAINTEXT"::equals, true);
-          var checks = ProduceChecks.NONE;
-          node.install(
-              new RecordsFeature(
-                  node.world, node::image, node.replicas, quotas, verifier, limits, checks));
+          RecordHandlers.install(node);
           body.run(node);
         });
   }

@@ -74,6 +74,9 @@ public final class ReleaseLevels {
    */
   public static final short REPLICA_HEALTH = 4;
 
+  /** The first feature level at which leaders stream records to their in-sync followers. */
+  public static final short STREAMED_REPLICATION = 4;
+
   /**
    * The first feature level at which a topic may store any value of the compression levels,
    * preallocation and similar tuning settings.

@@ -76,6 +76,12 @@ public interface Call {
   default void recordRemoteWait(long nanos) {}
 
   /**
+   * Leaves a time out of this request's latency metrics. A stream's requests arrive long before
+   * their turn, and that wait says nothing about this node. Call it before responding.
+   */
+  default void excludeFromRequestTime(long nanos) {}
+
+  /**
    * Closes the connection instead of responding.
    *
    * @param reason one sentence for the log

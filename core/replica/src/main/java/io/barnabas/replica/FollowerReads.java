@@ -12,14 +12,19 @@ import io.barnabas.replica.remote.RemotePrefix;
 import io.barnabas.replica.throttle.MoveThrottle;
 import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.UnknownLeaderEpochException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the fetches of a leader's followers, and records their progress. Followers read only the
  * local log, never tiered storage. Thread-safe.
+ *
+ * @param subscriptions a concurrent map with the current subscription of each streamed follower, by
+ *     broker ID
  */
 record FollowerReads(
     PartitionLog log,
@@ -28,7 +33,8 @@ record FollowerReads(
     ReplicaReads reads,
     RemotePrefix prefix,
     ReplicaThrottle sending,
-    RetentionHold retentionHold) {
+    RetentionHold retentionHold,
+    Map<Integer, FollowerSubscription> subscriptions) {
   /**
    * Reads records for a follower up to the log end offset, and records the follower's progress. The
    * result has no records while a replication throttle applies to the follower.
@@ -43,6 +49,9 @@ record FollowerReads(
     if (!context.isCurrentBrokerEpoch(follower.broker(), follower.brokerEpoch())) {
       throw new NotLeaderOrFollowerException(
           "This is not from broker %s as it is registered here".formatted(follower.broker()));
+    }
+    if (follower.isFirstRead()) {
+      endSubscription(subscriptions.get(follower.broker()));
     }
     try {
       ReplicaRead read = reads.readLocal(leader, spec);
@@ -65,6 +74,34 @@ record FollowerReads(
       throw e;
     } catch (IOException e) {
       throw ReplicaErrors.storageFailure(log.id(), e);
+    }
+  }
+
+  /**
+   * Checks and records a follower's position as an ordinary fetch does, and begins a subscription
+   * there. It replaces the follower's earlier subscription.
+   */
+  FollowerSubscription subscribe(
+      Replica replica, Role.Leader leader, FetchSpec position, FollowerFetch follower) {
+    if (position.currentLeaderEpoch().isEmpty() || !leader.isr().contains(follower.broker())) {
+      throw new NotLeaderOrFollowerException("The follower is not in the ISR of this leader epoch");
+    }
+    try (ReplicaRead read = read(leader, position, follower)) {
+      if (read.divergingEpoch().isPresent()) {
+        throw new OffsetOutOfRangeException("The follower's log diverges from the leader's");
+      }
+    }
+    LogBounds bounds = new LogBounds(position.readerLogStartOffset(), position.fetchOffset());
+    var begun = new FollowerSubscription(replica, this, follower, leader.leaderEpoch(), bounds);
+    endSubscription(subscriptions.put(follower.broker(), begun));
+    return begun;
+  }
+
+  /** Ends a subscription, if there is one, and wakes its stream so that the follower is told. */
+  private void endSubscription(@Nullable FollowerSubscription subscription) {
+    if (subscription != null) {
+      subscription.end();
+      replication.wakeListeners();
     }
   }
 

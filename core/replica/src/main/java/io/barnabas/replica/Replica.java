@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
@@ -82,7 +83,15 @@ public final class Replica {
     RetentionHold hold = new RetentionHold(context.clock());
     log.retentionLimits().postponeIf(() -> hold.postponesCheck(replication.role()));
     followerReads =
-        new FollowerReads(log, context, replication, reads, tiering, leaderThrottle, hold);
+        new FollowerReads(
+            log,
+            context,
+            replication,
+            reads,
+            tiering,
+            leaderThrottle,
+            hold,
+            new ConcurrentHashMap<>(0));
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // This must be set before the high watermark, because compaction may begin as soon as the log
     // has that.
@@ -397,6 +406,26 @@ public final class Replica {
   public ReplicaRead read(FetchSpec spec, FollowerFetch follower) {
     return followerReads.read(
         roleChecks.requireLeaderForFollower(spec.currentLeaderEpoch()), spec, follower);
+  }
+
+  /**
+   * Begins an in-sync follower's subscription at a position, which is checked and recorded like
+   * that of a fetch. The follower's next fetch or subscription ends it. Listeners of {@link
+   * #onLogEnd} run whenever it may have something to send.
+   *
+   * @throws ApiException as for a follower's read; also if the follower is not in the ISR, or if
+   *     its log diverges
+   */
+  public FollowerSubscription subscribe(FetchSpec position, int broker, long brokerEpoch) {
+    Role.Leader leader = roleChecks.requireLeaderForFollower(position.currentLeaderEpoch());
+    return followerReads.subscribe(
+        this, leader, position, new FollowerFetch(broker, brokerEpoch, true));
+  }
+
+  /** Whether this leader streams its records to a follower. */
+  public boolean isStreamedTo(int follower) {
+    FollowerSubscription subscription = followerReads.subscriptions().get(follower);
+    return subscription != null && subscription.isActive();
   }
 
   /**

@@ -92,8 +92,9 @@ public final class ReplicationState {
   private volatile int ledSinceEpoch;
 
   /**
-   * Whether some follower had all of the leader's records at its last fetch, and nothing was
-   * appended since. Only then must an append take the lock to update the followers' progress.
+   * Whether some follower may have had all of the leader's records at its last fetch or report, and
+   * nothing was appended since. Only then must an append take the lock to update the followers'
+   * progress.
    */
   private volatile boolean someFollowerWasAtEnd;
 
@@ -458,6 +459,20 @@ public final class ReplicationState {
     }
     callbacks.runAll();
     return again;
+  }
+
+  /**
+   * Updates the followers' progress under the lock, and then advances the high watermark. It does
+   * nothing if this node does not lead.
+   */
+  void updateFollowers(Consumer<LeaderState> update) {
+    changeUnderLock(callbacks -> {
+      if (leaderState != null) {
+        someFollowerWasAtEnd = true;
+        update.accept(leaderState);
+        advanceHighWatermark(callbacks);
+      }
+    });
   }
 
   /**

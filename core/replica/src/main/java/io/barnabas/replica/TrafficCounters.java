@@ -51,6 +51,15 @@ public final class TrafficCounters {
   /** The name of the counter of the bytes that this node has fetched from leaders. */
   public static final String REPLICATION_IN = "replication-bytes-in";
 
+  /** The name of the counter of the bytes that this node has received from leaders in streams. */
+  public static final String STREAMED_IN = "replication-streamed-bytes-in";
+
+  /**
+   * The name of the counter of the partitions that have returned from a stream to Fetch on this
+   * follower, without a new leader epoch.
+   */
+  public static final String STREAM_FALLBACKS = "replication-stream-fallbacks";
+
   /** The name of the counter of the bytes that this node has sent to followers. */
   public static final String REPLICATION_OUT = "replication-bytes-out";
 

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -43,6 +44,7 @@ abstract class LeaderFixture {
       new SimulatedWorld(1, SimulationOptions.defaults().withMaxSteps(50_000));
   final List<IsrProposal> proposals = new ArrayList<>();
   private CompletableFuture<List<IsrResponse>> response = new CompletableFuture<>();
+  private Consumer<ClusterImage> reconciler = _ -> {};
 
   interface Body {
     void run(Replica replica) throws Exception;
@@ -56,6 +58,7 @@ abstract class LeaderFixture {
               Replicas replicas =
                   new Replicas(world, LogDirectories.of(directory), 1, _ -> Map.of(), links())) {
             replicas.reconcile(image()).join();
+            reconciler = image -> replicas.reconcile(image).join();
             Replica replica = replicas.require(TOPIC, 0);
             change(replica, leader(0, 0, 1, 2));
             body.run(replica);
@@ -93,6 +96,13 @@ abstract class LeaderFixture {
         new MetadataRecord.PartitionAdded(
             TOPIC, 0, new PartitionImage(REPLICAS, List.of(1, 2), 1, 0, 0)));
     return ClusterImage.empty("c").apply(records);
+  }
+
+  /** Gives a broker a new registration, with another broker epoch. */
+  void registerAgain(int id) {
+    var broker =
+        new MetadataRecord.BrokerImage(id, 100, new Uuid(10, id), Optional.empty(), List.of());
+    reconciler.accept(image().apply(List.of(new MetadataRecord.BrokerRegistered(broker))));
   }
 
   static Role.Leader leader(int leaderEpoch, int partitionEpoch, Integer... isr) {

@@ -265,6 +265,10 @@ public final class Chaos implements Callable<Integer> {
   private Map<String, String> settings(
       int node, Optional<SecuredSetup> setup, Optional<Surroundings> around) {
     Map<String, String> all = new LinkedHashMap<>();
+    if (broker == Broker.BARNABAS) {
+      // These nodes are too close together to stream by themselves.
+      all.put("replica.stream.mode", "always");
+    }
     setup.ifPresent(each -> all.putAll(each.nodeSettings(node)));
     around.ifPresent(each -> all.putAll(each.nodeSettings(node)));
     if (queues) {

@@ -3,6 +3,10 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.explain.topic.TopicExplainer;
+import io.barnabas.admin.topics.PartitionPage;
+import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.JavaProcess;
@@ -19,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -35,6 +40,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ArgumentsSource;
@@ -47,7 +53,8 @@ class ClusterTlsTest {
 
   @TempDir Path directory = Path.of("target");
 
-  private ClusterProcess start(SubjectKind kind, Certificates certificates) throws Exception {
+  private ClusterProcess start(SubjectKind kind, Certificates certificates, String streamMode)
+      throws Exception {
     ClassPaths classPaths = ClassPaths.ofBuild();
     Map<String, String> settings = certificates.inPemFiles("node", "node", "client");
     settings.put("listeners", "SSL://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}");
@@ -62,6 +69,7 @@ class ClusterTlsTest {
       case BARNABAS -> {
         // Of its metadata too.
         settings.put("listener.security.protocol.map", "CONTROLLER:SSL,SSL:SSL");
+        settings.put("replica.stream.mode", streamMode);
         yield ClusterProcess.barnabas(
             JavaProcess.command(
                 StartCache.options(classPaths.barnabas(), "-Xmx384m"),
@@ -87,7 +95,7 @@ class ClusterTlsTest {
   @ArgumentsSource(WantedSubjects.Kinds.class)
   void whatIsWrittenIsCopiedAndSurvivesABroker(SubjectKind kind) throws Exception {
     Certificates certificates = new Certificates(directory);
-    try (ClusterProcess cluster = start(kind, certificates)) {
+    try (ClusterProcess cluster = start(kind, certificates, "never")) {
       Map<String, Object> config = config(cluster, certificates.inPemFiles("client", "node"));
       int leader = create(config);
       List<String> written = new ArrayList<>(produce(config, "before"));
@@ -104,6 +112,43 @@ class ClusterTlsTest {
       }
       // The last part, as it ends the test where kcat is missing.
       kcat(cluster, certificates, written);
+    }
+  }
+
+  @Test
+  void recordsAreStreamedOverTlsBeforeAndAfterAFailover() throws Exception {
+    Certificates certificates = new Certificates(directory);
+    try (ClusterProcess cluster = start(SubjectKind.BARNABAS, certificates, "always")) {
+      Map<String, Object> config = config(cluster, certificates.inPemFiles("client", "node"));
+      int leader = create(config);
+      List<String> written = new ArrayList<>(produce(config, "first"));
+      awaitStreamed(config, 2);
+      written.addAll(produce(config, "streamed"));
+      cluster.node(leader).kill();
+      written.addAll(produce(config, "after"));
+      awaitStreamed(config, 1);
+      written.addAll(produce(config, "streamed again"));
+      assertThat(read(config)).isEqualTo(written);
+      for (int id : cluster.ids()) {
+        assertThat(cluster.node(id).output()).doesNotContain("\tat ");
+      }
+    }
+  }
+
+  private static void awaitStreamed(Map<String, Object> config, int followers) throws Exception {
+    Properties properties = new Properties();
+    properties.putAll(config);
+    try (Admin admin = Admin.create(config);
+        Reports reports = new Reports(properties)) {
+      ClusterSubject.await(
+          "the followers are streamed",
+          () ->
+              PartitionPage.read(reports, TOPIC, 0).partitions().getFirst().replicas().stream()
+                      .filter(ReplicaPosition::isStreamed)
+                      .count()
+                  == followers);
+      assertThat(TopicExplainer.partition(admin, reports, TOPIC, 0).facts())
+          .anyMatch(fact -> fact.startsWith("The leader streams its records to node"));
     }
   }
 

@@ -96,7 +96,9 @@ public final class Metrics {
         NodeMetrics.ofPage(parts, world.counters(), partitions.counts(), cluster)) {
       write(each, topics, text);
     }
-    writeFetcherMetrics(parts.replicas().fetcherStats(), text);
+    FetcherStats following = parts.replicas().fetcherStats();
+    writeFetcherMetrics(following, text);
+    writeStreamMetrics(following, text);
     ConnectionMetrics.write(parts.clients(), world.counters(), text);
     QuotaMetrics.write(world.clock(), parts, text);
     writeDataDirectoryMetrics(parts, text);
@@ -195,6 +197,24 @@ public final class Metrics {
         "Fetches in a second from the leader that responds least often.",
         following.minFetchesPerSecond(),
         text);
+  }
+
+  private void writeStreamMetrics(FetcherStats following, MetricText text) throws IOException {
+    text.writeSingleSample(
+        "barnabas_replication_streamed_partitions",
+        MetricType.GAUGE,
+        "Followers here that receive their records in a stream instead of fetching them.",
+        following.streamedPartitions());
+    text.writeSingleSample(
+        "barnabas_replication_streamed_bytes_total",
+        MetricType.COUNTER,
+        "Bytes of batches received from leaders in streams.",
+        (double) world.counters().count(TrafficCounters.STREAMED_IN).sum());
+    text.writeSingleSample(
+        "barnabas_replication_stream_fallbacks_total",
+        MetricType.COUNTER,
+        "Times that a follower here returned from a stream to Fetch without a new leader epoch.",
+        (double) world.counters().count(TrafficCounters.STREAM_FALLBACKS).sum());
   }
 
   /**

@@ -3,7 +3,7 @@ package io.barnabas.console.metrics;
 import io.barnabas.log.LogView;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.ReplicationHealth;
+import io.barnabas.replica.manager.ReplicationHealth;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

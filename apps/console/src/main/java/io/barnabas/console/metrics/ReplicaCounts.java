@@ -1,7 +1,7 @@
 package io.barnabas.console.metrics;
 
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.ReplicationHealth;
+import io.barnabas.replica.manager.ReplicationHealth;
 import java.util.List;
 import java.util.Optional;
 

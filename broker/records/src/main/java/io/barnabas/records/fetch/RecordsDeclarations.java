@@ -21,6 +21,11 @@ public final class RecordsDeclarations {
                   + " evicted, then its least recently used. A session that does not fit counts as"
                   + " a consumer's.");
 
+  public static final HeapShare STREAM_WINDOWS =
+      HeapShare.named("stream_windows", "the windows of a follower's replication streams")
+          .percentOfHeap(0.1, 6)
+          .degradesAtLimit("Further partitions are replicated with Fetch instead of a stream.");
+
   public static final BackgroundTask DIRECTORY_REPORTS =
       BackgroundTask.named(
               "DIRECTORY_REPORTS",

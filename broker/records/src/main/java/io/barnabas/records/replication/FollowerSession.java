@@ -64,7 +64,7 @@ final class FollowerSession {
       topics
           .computeIfAbsent(each.id().topicId(), id -> new FetchTopic().setTopicId(id))
           .partitions()
-          .add(partition(each));
+          .add(partition(each, bounds));
     }
     Map<Uuid, ForgottenTopic> forgotten = new LinkedHashMap<>();
     for (TopicIdPartition each : next.isFull() ? List.<TopicIdPartition>of() : order.removed()) {
@@ -85,7 +85,7 @@ final class FollowerSession {
         .setForgottenTopicsData(List.copyOf(forgotten.values()));
   }
 
-  private FetchPartition partition(FetchPosition wanted) {
+  static FetchPartition partition(FetchPosition wanted, PeerFetch.Bounds bounds) {
     FetchPartition partition =
         new FetchPartition()
             .setPartition(wanted.id().partition())
@@ -126,7 +126,7 @@ final class FollowerSession {
     return fetched;
   }
 
-  private static FetchedPartition fetched(TopicIdPartition id, PartitionData partition) {
+  static FetchedPartition fetched(TopicIdPartition id, PartitionData partition) {
     FetchResponseData.EpochEndOffset end = partition.divergingEpoch();
     return new FetchedPartition(
         id,

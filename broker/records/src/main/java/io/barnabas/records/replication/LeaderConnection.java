@@ -5,6 +5,8 @@ import io.barnabas.net.peers.PeerLine;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
 import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
+import io.barnabas.replica.link.StreamConnection;
+import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** The connection to one leader, with its fetch session. */
 final class LeaderConnection implements LeaderConnector.FetchConnection {
-  private static final short VERSION = 18;
+  static final short VERSION = 18;
 
   /**
    * The size limit of a fetch response, which is effectively unlimited. A leader always returns the
@@ -28,14 +30,14 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
    */
   private static final int MAX_REPLY_BYTES = Integer.MAX_VALUE - Integer.BYTES;
 
-  private static final int CONNECT_TIMEOUT_MS = 2_000;
-  private static final long MAX_IDLE_MS = 60_000;
+  static final int CONNECT_TIMEOUT_MS = 2_000;
+  static final long MAX_IDLE_MS = 60_000;
 
   /**
    * The network timeout of a fetch, in addition to its maximum wait. It can be long, because the
    * cluster metadata shows when the leader is gone.
    */
-  private static final int REPLY_TIMEOUT_MS = 30_000;
+  static final int REPLY_TIMEOUT_MS = 30_000;
 
   private static final PeerLimits LIMITS =
       new PeerLimits(1, MAX_REPLY_BYTES, CONNECT_TIMEOUT_MS, MAX_IDLE_MS, REPLY_TIMEOUT_MS);
@@ -44,6 +46,8 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
   private final PeerLine line;
   private final WantedPartitions wanted = new WantedPartitions();
   private final FollowerSession session;
+  private final StreamPolicy streams;
+  private final Clock clock;
 
   /**
    * The open connections to this leader. They share the limit for a response, because their buffers
@@ -57,7 +61,10 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
       int nodeId,
       Supplier<Optional<InetSocketAddress>> endpoint,
       PeerFetch.Bounds bounds,
-      Set<LeaderConnection> open) {
+      Set<LeaderConnection> open,
+      StreamPolicy streams) {
+    this.streams = streams;
+    clock = world.clock();
     this.endpoint = endpoint;
     line = new PeerLine(world, purpose, LIMITS);
     session = new FollowerSession(nodeId, bounds, wanted);
@@ -88,9 +95,20 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
 
   @Override
   public void keepOpen() throws IOException {
-    var _ =
-        line.sendAndReceive(
-            address(), ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData(), 0);
+    if (!streams.hasRoundTrip()) {
+      var _ =
+          line.sendAndReceive(
+              address(), ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData(), 0);
+      return;
+    }
+    long beganNanos = clock.nanoTime();
+    var _ = line.sendAndReceive(address(), ApiKeys.FETCH, VERSION, streams.newProbe(), 0);
+    streams.recordRoundTrip(clock.nanoTime() - beganNanos);
+  }
+
+  @Override
+  public Optional<StreamConnection> newStream(long brokerEpoch) {
+    return streams.newStream(brokerEpoch);
   }
 
   private InetSocketAddress address() throws IOException {

@@ -4,6 +4,7 @@ import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.records.fetch.FetchLimits;
+import io.barnabas.records.stream.StreamMode;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.world.World;
 import java.net.InetSocketAddress;
@@ -48,6 +49,7 @@ public final class PeerFetch implements LeaderConnector {
   private final String peerListener;
   private final Bounds bounds;
   private final ToIntFunction<ClusterImage> leastLines;
+  private final Supplier<StreamMode> streamMode;
   private final Map<Integer, Set<LeaderConnection>> openByLeader = new ConcurrentHashMap<>();
 
   /**
@@ -62,21 +64,32 @@ public final class PeerFetch implements LeaderConnector {
       Supplier<ClusterImage> images,
       String peerListener,
       Bounds bounds,
-      ToIntFunction<ClusterImage> leastLines) {
+      ToIntFunction<ClusterImage> leastLines,
+      Supplier<StreamMode> streamMode) {
     this.world = world;
     this.nodeId = nodeId;
     this.images = images;
     this.peerListener = peerListener;
     this.bounds = bounds;
     this.leastLines = leastLines;
+    this.streamMode = streamMode;
   }
 
   @Override
   public FetchConnection connectionTo(int leader) {
     Set<LeaderConnection> open =
         openByLeader.computeIfAbsent(leader, _ -> ConcurrentHashMap.newKeySet());
+    Supplier<Optional<InetSocketAddress>> address = () -> address(leader);
+    var streams =
+        new StreamPolicy(
+            world, nodeId, leader, images, address, streamMode, bounds, this::mostFetchers);
     return new LeaderConnection(
-        world, "barnabas-follow-" + leader, nodeId, () -> address(leader), bounds, open);
+        world, "barnabas-follow-" + leader, nodeId, address, bounds, open, streams);
+  }
+
+  /** Returns how many fetchers this node has if it follows every other broker. */
+  private int mostFetchers() {
+    return Math.max(1, images.get().brokers().size() - 1) * connectionsPerLeader();
   }
 
   /**

@@ -59,7 +59,8 @@ public final class PeerLinks implements AutoCloseable {
                     settings.get(ReplicationSettings.FETCH_MIN_BYTES),
                     settings.get(ReplicationSettings.FETCH_RESPONSE_BYTES),
                     settings.get(ReplicationSettings.FETCH_PARTITION_BYTES)),
-                image -> live.asOf(image).get(ReplicationSettings.FETCHERS)),
+                image -> live.asOf(image).get(ReplicationSettings.FETCHERS),
+                ReplicationSettings.streamMode(live, controller::image)),
             new PeerProposals(self.id(), activeController),
             new RecoveryLinks(
                 reports,

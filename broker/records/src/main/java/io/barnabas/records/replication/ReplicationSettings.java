@@ -5,11 +5,20 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.records.stream.StreamMode;
 import io.barnabas.replica.throttle.ThrottleSettings;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
+import org.jspecify.annotations.Nullable;
 
 /** The settings of followers' fetches, and the throttles of replicas that are being copied. */
 public final class ReplicationSettings {
@@ -46,12 +55,24 @@ public final class ReplicationSettings {
                   + " change, a partition moves to another thread when its leader changes. Below"
                   + " barnabas.version 2 there is always one thread.");
 
+  private static final Setting<String> STREAM_MODE =
+      DECLARE
+          .ofString("replica.stream.mode", "auto", ValidString.in("auto", "always", "never"))
+          .live()
+          .doc(
+              "Whether leaders stream records to in-sync followers, without waiting for their next"
+                  + " fetch. With auto, a follower uses a stream if the round trip to its leader"
+                  + " takes at least 0.5 ms. With never, a node neither opens nor serves streams."
+                  + " Below barnabas.version 4 there are no streams.");
+
   static final Setting<Integer> FETCH_MIN_BYTES =
       DECLARE
           .ofInt("replica.fetch.min.bytes", 1, atLeast(0))
           .nearest(given -> Math.max(given, 0))
           .doc(
-              HIGH, "How many bytes complete a follower's fetch before replica.fetch.wait.max.ms.");
+              HIGH,
+              "How many bytes complete a follower's fetch before replica.fetch.wait.max.ms. A"
+                  + " stream does not wait for them.");
   static final Setting<Integer> FETCH_PARTITION_BYTES =
       DECLARE
           .ofInt("replica.fetch.max.bytes", 1 << 20, atLeast(0))
@@ -63,8 +84,9 @@ public final class ReplicationSettings {
           .ofInt("replica.fetch.response.max.bytes", 10 << 20, between(0, 64 << 20))
           .nearest(given -> Math.min(given, 64 << 20))
           .doc(
-              "How many bytes of all partitions a follower fetches at once from one leader,"
-                  + " divided among its threads; a first batch may be longer.");
+              "How many bytes of all partitions a follower fetches at once from one leader, divided"
+                  + " among its threads; a first batch may be longer. It also limits the window of"
+                  + " each stream.");
   private static final Setting<Long> LEADER_RATE =
       DECLARE
           .ofLong("leader.replication.throttled.rate", Long.MAX_VALUE, atLeast(0))
@@ -109,6 +131,28 @@ public final class ReplicationSettings {
   public static final Declarations ALL = DECLARE.build();
 
   private ReplicationSettings() {}
+
+  /**
+   * Returns a source of the stream mode that the newest metadata image allows. It is cheap enough
+   * to be asked for every request.
+   */
+  public static Supplier<StreamMode> streamMode(LiveSettings live, Supplier<ClusterImage> images) {
+    record Known(long imageVersion, StreamMode mode) {}
+    AtomicReference<@Nullable Known> last = new AtomicReference<>();
+    return () -> {
+      ClusterImage image = images.get();
+      Known known = last.get();
+      if (known == null || known.imageVersion() != image.version()) {
+        StreamMode mode =
+            Features.release(image) < ReleaseLevels.STREAMED_REPLICATION
+                ? StreamMode.NEVER
+                : StreamMode.valueOf(live.asOf(image).get(STREAM_MODE).toUpperCase(Locale.ROOT));
+        known = new Known(image.version(), mode);
+        last.set(known);
+      }
+      return known.mode();
+    };
+  }
 
   static ThrottleSettings throttles(LiveSettings live) {
     return new ThrottleSettings(

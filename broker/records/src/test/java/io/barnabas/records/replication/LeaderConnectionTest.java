@@ -2,6 +2,8 @@ package io.barnabas.records.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.records.stream.StreamMode;
 import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
@@ -18,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -74,8 +77,19 @@ class LeaderConnectionTest {
 
   private LeaderConnection line() {
     InetSocketAddress address = InetSocketAddress.createUnresolved("n2", PORT);
-    return new LeaderConnection(
-        world, "test", 1, () -> Optional.of(address), PeerFetch.Bounds.DEFAULTS, open);
+    Supplier<Optional<InetSocketAddress>> leader = () -> Optional.of(address);
+    PeerFetch.Bounds bounds = PeerFetch.Bounds.DEFAULTS;
+    var streams =
+        new StreamPolicy(
+            world,
+            1,
+            2,
+            () -> ClusterImage.empty("c"),
+            leader,
+            () -> StreamMode.NEVER,
+            bounds,
+            () -> 1);
+    return new LeaderConnection(world, "test", 1, leader, bounds, open, streams);
   }
 
   private void startLeader(int fetches, int replyMiB) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.records.stream.StreamMode;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -34,7 +35,13 @@ class PeerFetchTest {
             .apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, release)));
     PeerFetch fetch =
         new PeerFetch(
-            machine, 1, () -> image, "PLAINTEXT", PeerFetch.Bounds.DEFAULTS, _ -> setting);
+            machine,
+            1,
+            () -> image,
+            "PLAINTEXT",
+            PeerFetch.Bounds.DEFAULTS,
+            _ -> setting,
+            () -> StreamMode.NEVER);
 
     assertThat(fetch.connectionsPerLeader()).isEqualTo(fetchers);
   }

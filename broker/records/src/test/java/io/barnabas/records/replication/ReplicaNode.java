@@ -25,6 +25,7 @@ import io.barnabas.net.server.ClientServer;
 import io.barnabas.net.server.ListenerBinding;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
+import io.barnabas.records.stream.StreamMode;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.IsrProposals;
@@ -80,7 +81,14 @@ final class ReplicaNode {
       LogDirectory directory =
           LogDirectory.open(machine, Path.of("/data"), LogDirectoryOptions.defaults());
       PeerFetch fetch =
-          new PeerFetch(machine, id, () -> image, LISTENER, PeerFetch.Bounds.DEFAULTS, _ -> 1);
+          new PeerFetch(
+              machine,
+              id,
+              () -> image,
+              LISTENER,
+              PeerFetch.Bounds.DEFAULTS,
+              _ -> 1,
+              () -> id == 3 ? StreamMode.NEVER : StreamMode.ALWAYS);
       Peers peers = new Peers(machine, "peers", PeerLimits.forControl());
       ReplicaLinks links =
           new ReplicaLinks(
@@ -112,6 +120,7 @@ final class ReplicaNode {
                   new Quotas(machine.clock(), images),
                   new TransactionVerifier(machine, FakeCoordinator.none()),
                   new FetchLimits(1 << 20, 100, LISTENER::equals, true),
+                  () -> StreamMode.ALWAYS,
                   ProduceChecks.NONE)
               .routes().stream().<ApiHandler<?>>map(Route::handler).toList();
       ClientServer _ =

@@ -1,6 +1,7 @@
 package io.barnabas.log.segment;
 
 import io.barnabas.world.FileRegion;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -99,6 +100,16 @@ public final class LogSlice implements AutoCloseable {
   /** Returns the segment that contains the slice's last batch. The slice must not be empty. */
   public Segment lastSegment() {
     return held.getLast();
+  }
+
+  /**
+   * Returns the offset after the slice's last batch, which it reads from the file. The slice must
+   * be open, not empty, and of the local log.
+   */
+  public long readNextOffset() throws IOException {
+    FileRegion last = regions.getLast();
+    int start = Math.toIntExact(last.position());
+    return lastSegment().readOffsetAfterBatches(start, start + last.length());
   }
 
   /** Returns the file regions that contain the batches, in offset order. */

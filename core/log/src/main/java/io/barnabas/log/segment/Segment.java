@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -509,6 +510,18 @@ public final class Segment {
       }
     }
     return null;
+  }
+
+  /** Returns the offset after the last of the whole batches between two file positions. */
+  long readOffsetAfterBatches(int from, int upToPosition) throws IOException {
+    int start = Math.max(from, offsetIndex.positionNotAbove(upToPosition - 1));
+    for (BatchCursor cursor = cursor(start, upToPosition); cursor.advance(); ) {
+      if (cursor.position() + cursor.size() == upToPosition) {
+        return cursor.lastOffset() + 1;
+      }
+    }
+    throw new KafkaStorageException(
+        "No batch ends at position %s of the segment %s".formatted(upToPosition, baseOffset));
   }
 
   /**

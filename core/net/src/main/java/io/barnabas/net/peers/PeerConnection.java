@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class PeerConnection {
   private static final int REPLY_HEAD_BYTES = 2 * Integer.BYTES;
 
+  /**
+   * The most bytes of a reply that are read in one call. The JDK reads into a heap buffer through
+   * native memory of the same size, and keeps that memory.
+   */
+  private static final int MAX_READ_BYTES = 256 * 1024;
+
   private final World world;
   private final InetSocketAddress address;
   private final String peer;
@@ -378,7 +384,9 @@ final class PeerConnection {
               .formatted(exchange, length, limits.maxReplyBytes()));
     }
     ByteBuffer bytes = ByteBuffer.allocate(rest);
-    Connection.fill(open, bytes);
+    for (int at = 0; at < rest; at += MAX_READ_BYTES) {
+      Connection.fill(open, bytes.slice(at, Math.min(MAX_READ_BYTES, rest - at)));
+    }
     ApiMessage message = exchange.parseResponse(bytes);
     recordResponse(exchange);
     exchange.reply().complete(message);

@@ -111,6 +111,9 @@ final class PendingCall implements Call, RequestHeading {
    */
   private long throttleNanos;
 
+  /** The part of the wait that the latency metrics leave out. Set before the call's response. */
+  private long excludedNanos;
+
   PendingCall(
       Session session,
       ApiKeys api,
@@ -403,10 +406,13 @@ final class PendingCall implements Call, RequestHeading {
    * @return the current time in nanoseconds
    */
   private long recordResponseMetrics() {
+    long handled = handledNanos;
+    long shift = Math.max(0, Math.min(excludedNanos, readyNanos - handled));
     long nowNanos =
         session
             .counters()
-            .recordRequestTimes(api, isOfFollower, receivedNanos, handledNanos, readyNanos);
+            .recordRequestTimes(
+                api, isOfFollower, receivedNanos + shift, handled + shift, readyNanos);
     if (response != null) {
       session.counters().countErrors(api, response, activity());
     }
@@ -488,6 +494,11 @@ final class PendingCall implements Call, RequestHeading {
   public void pauseReadingFor(long nanos) {
     throttleNanos = Math.max(throttleNanos, nanos);
     session.readPauses().pauseForNanos(nanos);
+  }
+
+  @Override
+  public void excludeFromRequestTime(long nanos) {
+    excludedNanos = nanos;
   }
 
   @Override

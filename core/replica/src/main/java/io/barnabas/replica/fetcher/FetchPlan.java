@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Decides which partitions a fetcher requests from its leader in each round, and computes the
  * changes since the previous request. To keep a round cheap, it checks only the partitions that had
  * an event or are waiting for something. A check of all partitions once a second finds changes
- * without an event, such as a new log start offset. Guarded by the fetcher's monitor.
+ * without an event, such as a new log start offset. A stream has a plan of its own. Guarded by the
+ * monitor of the fetcher or the stream.
  */
 final class FetchPlan {
   private static final long FULL_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -56,6 +58,12 @@ final class FetchPlan {
    * at most {@link #HIGH_WATERMARK_POLL_MS}.
    */
   private final Set<TopicIdPartition> awaitingWatermark = new HashSet<>();
+
+  /**
+   * The partitions that the fetcher's stream has taken over. They are not fetched until it returns
+   * them, not even in a new leader epoch, so that only one thread works on a log.
+   */
+  private final Set<TopicIdPartition> streamed = new HashSet<>();
 
   // The partitions to add, change or remove in the next request.
   private final Map<TopicIdPartition, FetchPosition> changed = new LinkedHashMap<>();
@@ -104,6 +112,29 @@ final class FetchPlan {
     return followed.isEmpty();
   }
 
+  boolean isStreamed(TopicIdPartition id) {
+    return streamed.contains(id);
+  }
+
+  int streamedCount() {
+    return streamed.size();
+  }
+
+  /**
+   * Fetches a partition again that the stream has returned. Returns false if it is no longer
+   * followed.
+   */
+  boolean onReturnedByStream(TopicIdPartition id) {
+    streamed.remove(id);
+    due.add(id);
+    return followed.containsKey(id);
+  }
+
+  /** Whether some partition waits for a pause, a throttle or a failed disk. */
+  boolean hasWaitingPartitions() {
+    return !checkedEveryRound.isEmpty();
+  }
+
   /** Whether the partition is still followed in the same leader epoch. */
   boolean follows(FollowedPartition partition) {
     return partition.equals(followed.get(partition.id()));
@@ -124,16 +155,19 @@ final class FetchPlan {
 
   /**
    * Checks the partitions that are due, and so prepares the next request. Returns false if no
-   * partition can be fetched now.
+   * partition can be fetched now. The caller ensures that all appended records are durable.
+   *
+   * @param tryStream is offered each partition that could be fetched, and returns whether a stream
+   *     has taken it over instead
    */
-  boolean prepareRequest(long nowNanos) {
+  boolean prepareRequest(long nowNanos, Predicate<FollowedPartition> tryStream) {
     if (nowNanos - allDueNanos >= 0) {
       allDueNanos = nowNanos + FULL_CHECK_INTERVAL_NANOS;
       due.addAll(followed.keySet());
     }
     due.addAll(checkedEveryRound);
     waitMs = maxWaitMs;
-    due.forEach(id -> prepareRequest(id, nowNanos));
+    due.forEach(id -> prepareRequest(id, nowNanos, tryStream));
     due.clear();
     if (!awaitingWatermark.isEmpty()) {
       waitMs = Math.min(waitMs, HIGH_WATERMARK_POLL_MS);
@@ -141,9 +175,10 @@ final class FetchPlan {
     return !requested.isEmpty();
   }
 
-  private void prepareRequest(TopicIdPartition id, long nowNanos) {
+  private void prepareRequest(
+      TopicIdPartition id, long nowNanos, Predicate<FollowedPartition> tryStream) {
     FollowedPartition partition = followed.get(id);
-    if (partition == null) {
+    if (partition == null || streamed.contains(id)) {
       checkedEveryRound.remove(id);
       removeFromRequest(id);
       return;
@@ -155,6 +190,10 @@ final class FetchPlan {
       removeFromRequest(id);
     } else if (!partition.log().isUsable() || partition.mustPause()) {
       checkedEveryRound.add(id);
+      removeFromRequest(id);
+    } else if (tryStream.test(partition)) {
+      streamed.add(id);
+      checkedEveryRound.remove(id);
       removeFromRequest(id);
     } else {
       addToRequest(partition);

@@ -112,7 +112,7 @@ public final class Fetchers {
     return runningFetchers().stream()
         .filter(fetcher -> !fetcher.isIdle())
         .map(LeaderFetcher::stats)
-        .reduce(FetcherStats::worstOf)
+        .reduce(FetcherStats::combinedWith)
         .orElse(FetcherStats.NOTHING);
   }
 

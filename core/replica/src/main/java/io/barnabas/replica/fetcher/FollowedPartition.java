@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.FencedLeaderEpochException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state of one partition that this node follows in one leader epoch. It builds the partition's
- * fetch position, and applies the leader's responses to the log. Only its fetcher's thread uses it.
+ * fetch position, and applies the leader's responses to the log. One thread uses it at a time: that
+ * of its fetcher, or that of the fetcher's stream.
  */
 final class FollowedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
@@ -53,6 +55,7 @@ final class FollowedPartition {
   private final Replica replica;
   private final PartitionLog log;
   private final int leaderEpoch;
+  private final RetryPause subscriptionPause;
   private long leaderStart;
   private boolean caughtUp;
   private boolean agreesWithLeader;
@@ -71,6 +74,7 @@ final class FollowedPartition {
     this.replica = replica;
     this.log = replica.log();
     this.leaderEpoch = leaderEpoch;
+    subscriptionPause = new RetryPause(nowNanos);
     notBeforeNanos = nowNanos;
     replica.replication().setFetchError(Optional.empty());
   }
@@ -103,6 +107,23 @@ final class FollowedPartition {
 
   boolean isThrottled() {
     return replica.followerThrottle().applies();
+  }
+
+  /**
+   * Whether the partition may move to a stream: this follower is in the ISR, and its last fetch has
+   * shown that the logs agree and that it has all committed records.
+   */
+  boolean mayStream(long nowNanos) {
+    return agreesWithLeader
+        && caughtUp
+        && failures == 0
+        && tieredStart == null
+        && subscriptionPause.isOver(nowNanos)
+        && replica.isReadable();
+  }
+
+  RetryPause subscriptionPause() {
+    return subscriptionPause;
   }
 
   /** Whether the last fetch succeeded. */
@@ -284,6 +305,55 @@ final class FollowedPartition {
       return;
     }
     append(batches, leadersStart);
+    applyLeaderOffsets(fetched);
+  }
+
+  /**
+   * Appends an entry of a stream, if it continues this log exactly. It never truncates.
+   *
+   * @param previousEnd the offset up to which the leader had sent records before this entry
+   * @throws ApiException if the entry is refused, so that the partition must return to Fetch
+   */
+  void applyStreamed(FetchedPartition fetched, long previousEnd) throws IOException {
+    long logEnd = log.view().logEndOffset();
+    // The log cannot notice a missing entry, because compaction and mirroring make gaps legal.
+    if (previousEnd != logEnd) {
+      throw new OffsetOutOfRangeException(
+          "The stream continues at offset %s, but the log ends at %s"
+              .formatted(previousEnd, logEnd));
+    }
+    if (fetched.highWatermark() > logEnd) {
+      throw new OffsetOutOfRangeException("The log ends below the leader's high watermark");
+    }
+    ByteBuffer batches = fetched.records();
+    if (batches.hasRemaining()) {
+      checkWrittenByThisLeader(batches);
+      replica.followerThrottle().record(batches.remaining());
+      log.append(batches, AppendContext.unflushed(leaderEpoch, Origin.FOLLOWER));
+    }
+    applyLeaderOffsets(fetched);
+  }
+
+  /**
+   * Refuses streamed batches of another leader epoch than the subscription's. A deposed leader may
+   * truncate and refill its files while a response waits to be sent from them. A mirror's batches
+   * keep the source's epochs, which may be lower.
+   */
+  private void checkWrittenByThisLeader(ByteBuffer batches) {
+    for (int at = batches.position(); batches.limit() - at >= BatchFormat.HEADER_BYTES; ) {
+      int epoch = batches.getInt(at + BatchFormat.LEADER_EPOCH);
+      if (epoch > leaderEpoch || (epoch < leaderEpoch && !replica.mirror().isMirrored())) {
+        throw new FencedLeaderEpochException(
+            "A batch of leader epoch %s was streamed in epoch %s".formatted(epoch, leaderEpoch));
+      }
+      // The log refuses batches with an invalid size.
+      at +=
+          Math.clamp(BatchFormat.size(batches, at), BatchFormat.HEADER_BYTES, batches.limit() - at);
+    }
+  }
+
+  /** Records the offsets that the leader has sent along with records that are now appended. */
+  private void applyLeaderOffsets(FetchedPartition fetched) {
     replica.compactedEnds().recordLeaderReport(leaderEpoch, fetched.compactedByOthers());
     if (fetched.highWatermark() >= 0) {
       lagRecords = Math.max(0, fetched.highWatermark() - log.view().logEndOffset());
@@ -293,7 +363,7 @@ final class FollowedPartition {
       }
       replica.replication().onLeaderHighWatermark(leaderEpoch, fetched.highWatermark());
     }
-    leaderStart = Math.max(leaderStart, leadersStart);
+    leaderStart = Math.max(leaderStart, fetched.logStartOffset());
   }
 
   /**

@@ -8,6 +8,7 @@ import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
 import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.replica.link.StreamConnection;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RecentValues;
 import io.barnabas.world.World;
@@ -15,6 +16,7 @@ import io.barnabas.world.WorldThread;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -28,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * thread. Each round fetches records, appends them and waits until they are durable, so the next
  * fetch offset tells the leader what is on disk. The thread does most steps itself, because waking
  * another thread would cost more than they do.
+ *
+ * <p>Between two rounds, in-sync partitions may move to the fetcher's {@link StreamFetcher}.
  */
 final class LeaderFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFetcher.class);
@@ -41,7 +45,7 @@ final class LeaderFetcher {
   private static final long MIN_INTERRUPT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /**
-   * The interval at which a fetcher without partitions sends a request, to keep its connection
+   * The interval at which a fetcher with nothing to fetch sends a request, to keep its connection
    * open.
    */
   private static final long KEEP_OPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -51,13 +55,17 @@ final class LeaderFetcher {
   private final LeaderConnector.FetchConnection connection;
   private final LongSupplier brokerEpoch;
   private final LogStartCheckpointer starts;
+  private final int maxWaitMs;
   private final LongAdder fetchedBytes;
+  private final LongAdder fallbacks;
   private final Monitor monitor;
   private final WorldThread thread;
 
   // The following fields are guarded by the monitor.
   private final FetchPlan plan;
   private final RecentValues completedFetches;
+  private final RetryPause streamPause;
+  private @Nullable StreamFetcher stream;
   private int pendingFlushes;
   private boolean fetching;
   private boolean interrupted;
@@ -98,7 +106,10 @@ final class LeaderFetcher {
     this.brokerEpoch = brokerEpoch;
     this.starts = starts;
     fetchedBytes = world.counters().count(TrafficCounters.REPLICATION_IN);
-    plan = new FetchPlan(links.fetchWaitMaxMs(), now());
+    fallbacks = world.counters().count(TrafficCounters.STREAM_FALLBACKS);
+    maxWaitMs = links.fetchWaitMaxMs();
+    plan = new FetchPlan(maxWaitMs, now());
+    streamPause = new RetryPause(now());
     completedFetches = new RecentValues(now());
     failureLog = new FetchFailureLog(leader);
     connection = links.leaders().connectionTo(leader);
@@ -126,7 +137,10 @@ final class LeaderFetcher {
         return;
       }
       pendingFlushes++;
-      hasUnrequestedPartitions |= fetching;
+      hasUnrequestedPartitions |= fetching && !plan.isStreamed(partition.id());
+      if (stream != null) {
+        stream.unsubscribe(partition.id());
+      }
     } finally {
       monitor.unlock();
     }
@@ -179,7 +193,63 @@ final class LeaderFetcher {
 
   /** Stops fetching a partition from the next round on. */
   void stopFollowing(TopicIdPartition id) {
-    monitor.runLocked(() -> plan.stopFollowing(id));
+    monitor.runLocked(() -> {
+      plan.stopFollowing(id);
+      if (stream != null) {
+        stream.unsubscribe(id);
+        if (plan.followsNothing()) {
+          stream.requestStop();
+        }
+      }
+    });
+  }
+
+  /**
+   * Moves a partition to the stream if both are ready for that, and starts a stream if there should
+   * be one. The caller holds the monitor, between two rounds.
+   */
+  private boolean tryStream(FollowedPartition partition, long now) {
+    if (!streamPause.isOver(now) || !partition.mayStream(now)) {
+      return false;
+    }
+    if (stream == null || stream.hasEnded()) {
+      stream = startStream(now);
+      return false;
+    }
+    partition.subscriptionPause().recordAttemptBegan(now);
+    return stream.trySubscribe(partition);
+  }
+
+  private @Nullable StreamFetcher startStream(long now) {
+    long epoch = brokerEpoch.getAsLong();
+    Optional<StreamConnection> wanted = connection.newStream(epoch);
+    if (wanted.isEmpty()) {
+      streamPause.recordAttemptSkipped(now);
+      return null;
+    }
+    streamPause.recordAttemptBegan(now);
+    Runnable onEnded = () -> monitor.runLocked(() -> streamPause.recordAttemptEnded(now()));
+    var owner =
+        new StreamFetcher.Owner(leader, epoch, maxWaitMs, starts, this::onReturned, onEnded);
+    return new StreamFetcher(world, owner, wanted.get());
+  }
+
+  /** Fetches the partitions again that the stream has returned, once their logs are durable. */
+  private void onReturned(List<FollowedPartition> returned) {
+    List<PartitionLog> resumed = new ArrayList<>();
+    monitor.runLocked(() -> {
+      for (FollowedPartition partition : returned) {
+        if (plan.onReturnedByStream(partition.id())) {
+          resumed.add(partition.log());
+          pendingFlushes++;
+          hasUnrequestedPartitions |= fetching;
+          partition.subscriptionPause().recordAttemptEnded(now());
+          fallbacks.add(plan.follows(partition) ? 1 : 0);
+        }
+      }
+    });
+    resumed.forEach(log -> log.whenFlushed(log.view().logEndOffset(), this::onFlushed));
+    refetchForNewPartitions();
   }
 
   boolean isIdle() {
@@ -191,8 +261,11 @@ final class LeaderFetcher {
   }
 
   FetcherStats stats() {
-    return monitor.locked(
-        () -> new FetcherStats(plan.maxLagRecords(), completedFetches.perSecond(now())));
+    return monitor.locked(() ->
+        new FetcherStats(
+            plan.maxLagRecords(),
+            completedFetches.perSecond(now()) + (stream == null ? 0 : stream.roundsPerSecond()),
+            plan.streamedCount()));
   }
 
   private void onFlushed() {
@@ -229,9 +302,9 @@ final class LeaderFetcher {
       endFetch(false);
     } catch (IOException e) {
       endFetch(true);
-      // No partition needs this broker yet. The first fetch connects again, and warns if that
+      // No partition needs this connection yet. The first fetch connects again, and warns if that
       // fails.
-      LOG.debug("Node {} cannot be reached ahead of its election", leader, e);
+      LOG.debug("Node {} cannot be reached ahead of a fetch", leader, e);
     }
     keepOpenNanos = now() + KEEP_OPEN_NANOS;
   }
@@ -328,17 +401,16 @@ final class LeaderFetcher {
         } else if (notBeforeNanos - now > 0) {
           monitor.awaitUntil(notBeforeNanos);
         } else {
-          if (plan.prepareRequest(now)) {
+          if (plan.prepareRequest(now, partition -> tryStream(partition, now))) {
             fetching = true;
             hasUnrequestedPartitions = false;
             raised = plan.drainLogsWithRaisedStart();
             FetchSessionUpdate order = plan.takeRequest(brokerEpoch.getAsLong());
             return () -> runFetchRound(order);
           }
-          if (!plan.followsNothing()) {
-            // All partitions are paused, throttled or on a failed disk.
+          if (plan.hasWaitingPartitions()) {
             monitor.awaitUntil(now + TimeUnit.MILLISECONDS.toNanos(plan.waitMs()));
-          } else if (!keepsOpen) {
+          } else if (!keepsOpen && plan.followsNothing()) {
             monitor.await();
           } else if (keepOpenNanos - now > 0) {
             monitor.awaitUntil(keepOpenNanos);
@@ -356,12 +428,18 @@ final class LeaderFetcher {
   }
 
   void stop() {
-    monitor.update(() -> stopped = true);
+    monitor.update(() -> {
+      stopped = true;
+      if (stream != null) {
+        stream.requestStop();
+      }
+    });
     connection.close();
   }
 
-  /** Waits until the fetcher's thread has ended. Call {@link #stop} first. */
+  /** Waits until the fetcher's threads have ended. Call {@link #stop} first. */
   void join() {
     thread.join();
+    monitor.locked(() -> Optional.ofNullable(stream)).ifPresent(StreamFetcher::stopAndJoin);
   }
 }

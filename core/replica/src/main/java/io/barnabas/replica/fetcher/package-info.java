@@ -8,6 +8,7 @@
  *     LeaderFetcher        one platform thread and one connection
  *       FetchPlan          which partitions the next request names
  *       FollowedPartition  applies one partition's response to its log
+ *       StreamFetcher      a second thread and connection, for streamed partitions
  * </pre>
  *
  * <p>A fetcher repeats one round: send a Fetch request, append the response's batches, and wait
@@ -16,7 +17,7 @@
  * a backoff, and the other partitions continue.
  *
  * <p>Role changes reach a fetcher from other threads, under its monitor. Only the fetcher's thread
- * appends to or truncates a followed log.
+ * truncates a followed log. It also appends, except while it has moved the partition to its stream.
  */
 @NullMarked
 package io.barnabas.replica.fetcher;

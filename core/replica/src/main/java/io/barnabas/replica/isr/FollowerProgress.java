@@ -29,6 +29,14 @@ final class FollowerProgress {
   private long caughtUpNanos;
 
   /**
+   * The lag target: the leader's log end offset at an earlier report of a stream, and the time of
+   * that report. It is kept until the follower reaches it.
+   */
+  private long lagTargetOffset = UNKNOWN;
+
+  private long lagTargetNanos;
+
+  /**
    * Whether the follower had all of the leader's records at its last fetch, and nothing was
    * appended since.
    */
@@ -53,6 +61,7 @@ final class FollowerProgress {
   FollowerProgress(long nowNanos) {
     caughtUpNanos = nowNanos;
     lastFetchNanos = nowNanos;
+    lagTargetNanos = nowNanos;
     recentlyStuckUntilNanos = nowNanos;
   }
 
@@ -135,6 +144,22 @@ final class FollowerProgress {
     brokerEpoch = epoch;
     leaderEndAtLastFetch = leaderEnd;
     lastFetchNanos = nowNanos;
+  }
+
+  /**
+   * Records a report of a stream. Under load, every report is a round trip old, so it never reaches
+   * the log end offset of the previous one. The follower is therefore measured by the lag target.
+   */
+  void recordReport(LogBounds log, long leaderEnd, long nowNanos) {
+    if (log.end() >= lagTargetOffset) {
+      if (lagTargetNanos - caughtUpNanos > 0) {
+        caughtUpNanos = lagTargetNanos;
+      }
+      lagTargetOffset = leaderEnd;
+      lagTargetNanos = nowNanos;
+    }
+    recordIfRepeatedFetch(log.end(), false, nowNanos);
+    recordFetch(log, brokerEpoch, leaderEnd, nowNanos);
   }
 
   /**

@@ -182,6 +182,20 @@ public final class LeaderState {
     return true;
   }
 
+  /** Records a follower's progress from a report in its stream. */
+  public void recordReport(int replica, LogBounds log, long logEnd, long nowNanos) {
+    FollowerProgress follower = followers.get(replica);
+    if (follower != null) {
+      follower.recordReport(log, logEnd, nowNanos);
+    }
+  }
+
+  /** Whether a follower has had all of the leader's records at some moment within a lag time. */
+  public boolean isCaughtUp(int replica, long logEnd, long nowNanos, long lagNanos) {
+    FollowerProgress follower = followers.get(replica);
+    return follower != null && follower.isCaughtUp(logEnd, nowNanos, lagNanos);
+  }
+
   /**
    * Updates all followers' progress after an append. Returns whether some follower still has all of
    * the leader's records.

@@ -47,6 +47,14 @@ public interface LeaderConnector {
      */
     void keepOpen() throws IOException;
 
+    /**
+     * Returns a new stream to the same leader, which is not open yet. It is empty if the settings,
+     * the feature level or a short round trip rule a stream out. It never waits.
+     */
+    default Optional<StreamConnection> newStream(long brokerEpoch) {
+      return Optional.empty();
+    }
+
     /** Makes the request in flight fail. The next request opens a new connection. */
     void reset();
 

@@ -3,9 +3,11 @@ package io.barnabas.replica.fetcher;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
 import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
+import io.barnabas.replica.link.StreamConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -13,6 +15,7 @@ import java.util.concurrent.CompletionException;
 final class ScriptedLine implements LeaderConnector.FetchConnection {
   private final List<FetchSessionUpdate> orders = new ArrayList<>();
   private CompletableFuture<List<FetchedPartition>> asked = new CompletableFuture<>();
+  private Optional<StreamConnection> offered = Optional.empty();
 
   /** All requests so far. */
   List<FetchSessionUpdate> orders() {
@@ -37,6 +40,18 @@ final class ScriptedLine implements LeaderConnector.FetchConnection {
 
   @Override
   public void keepOpen() {}
+
+  /** Has the next request for a stream get this one. */
+  void offer(StreamConnection stream) {
+    offered = Optional.of(stream);
+  }
+
+  @Override
+  public Optional<StreamConnection> newStream(long brokerEpoch) {
+    Optional<StreamConnection> taken = offered;
+    offered = Optional.empty();
+    return taken;
+  }
 
   @Override
   public void reset() {

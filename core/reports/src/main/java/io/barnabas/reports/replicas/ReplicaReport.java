@@ -38,6 +38,7 @@ public record ReplicaReport(
    *     most the age of the leadership
    * @param isRefusing whether it fetches the same records repeatedly without storing them, as with
    *     a full disk
+   * @param isStreamed whether the leader streams its records to it, instead of waiting for fetches
    */
   public record Follower(
       int node,
@@ -45,5 +46,6 @@ public record ReplicaReport(
       OptionalLong logEndOffset,
       OptionalLong sinceFetchMs,
       long sinceCaughtUpMs,
-      boolean isRefusing) {}
+      boolean isRefusing,
+      boolean isStreamed) {}
 }

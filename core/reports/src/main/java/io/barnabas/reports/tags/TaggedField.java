@@ -57,6 +57,14 @@ public enum TaggedField {
   LOG_START_OFFSET(
       "ListOffsetsResponse", 10_002, "a replica's log start offset, beside its log end offset"),
   COMPACTED_END("FetchRequest, FetchResponse", 10_000, "how far replicas have compacted"),
+  STREAM("FetchRequest, FetchResponse", 10_010, "the message belongs to a replication stream"),
+  OPENS_STREAM("FetchRequest", 10_011, "this is the stream's first request"),
+  FINISHED_RESPONSES("FetchRequest", 10_012, "how many responses the follower has finished"),
+  SPACING("FetchRequest", 10_013, "the nanoseconds between responses while few requests wait"),
+  SUBSCRIPTION_ID("FetchRequest, FetchResponse", 10_014, "the subscription of a partition's entry"),
+  SUBSCRIBES("FetchRequest", 10_015, "a subscription begins at this position"),
+  PREVIOUS_END("FetchResponse", 10_016, "the sent end before a partition's entry"),
+  ENDS_SUBSCRIPTION("FetchResponse", 10_017, "the leader has ended the subscription"),
   RANGE_NOT_BEFORE(
       "WriteShareGroupStateRequest, ReadShareGroupStateResponse",
       10_000,

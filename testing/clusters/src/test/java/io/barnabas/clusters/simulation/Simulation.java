@@ -81,6 +81,8 @@ public final class Simulation extends ClusterRun {
     this.plan = plan;
     this.choices = choices;
     nodes().set("num.replica.fetchers", choices.has("two fetchers", 30) ? "2" : "1");
+    // The feature Streams changes this.
+    nodes().set("replica.stream.mode", "never");
     nodes().onFault(this::tell);
     if (hasSlowFsyncs()) {
       nodes().injected(Fault.SLOW_FSYNCS, InjectedFaults.OPERATOR);

@@ -90,6 +90,7 @@ public final class TopicExplainer {
         Explanation.of(
             "Partition " + new TopicPartition(topic, partition.getAsInt()), page.timeMs());
     facts(page.partitions().getFirst()).forEach(out::fact);
+    streamFact(page.partitions().getFirst()).ifPresent(out::fact);
     return complete(out, page, page, brokers);
   }
 
@@ -296,6 +297,22 @@ public final class TopicExplainer {
             .formatted(
                 Amounts.rate(topic.rates().bytesInPerSecond()),
                 Amounts.rate(topic.rates().bytesOutPerSecond())));
+  }
+
+  /** Says which followers are streamed. It is empty unless a leader has reported on a follower. */
+  private static Optional<String> streamFact(PartitionView partition) {
+    if (partition.replicas().stream().allMatch(it -> it.sinceCaughtUpMs().isEmpty())) {
+      return Optional.empty();
+    }
+    List<Integer> streamed =
+        partition.replicas().stream()
+            .filter(ReplicaPosition::isStreamed)
+            .map(ReplicaPosition::node)
+            .toList();
+    return Optional.of(
+        streamed.isEmpty()
+            ? "No follower is streamed; replication uses Fetch."
+            : "The leader streams its records to %s.".formatted(Amounts.nodes(streamed)));
   }
 
   private static List<String> facts(PartitionView partition) {

@@ -13,6 +13,7 @@ import io.barnabas.chaos.scenario.cluster.TopicState;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Configs;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** Three nodes whose build changes one node at a time, under load. For one thread. */
 final class UpgradeRun implements AutoCloseable {
@@ -246,10 +248,25 @@ final class UpgradeRun implements AutoCloseable {
         WaitWatch watch = new WaitWatch(this::takeWaits)) {
       var supported = admin.describeFeatures().featureMetadata().get().supportedFeatures();
       short newest = Objects.requireNonNull(supported.get(LEVEL), LEVEL).maxVersion();
+      // The nodes are too close together to stream by themselves. Streams begin with the level.
+      Configs.set(admin, ConfigResource.Type.BROKER, "", Map.of("replica.stream.mode", "always"));
+      if (hasStreams()) {
+        report.complain("A node has a stream before " + LEVEL + " is finalized");
+      }
       FeatureUpdate update = new FeatureUpdate(newest, FeatureUpdate.UpgradeType.UPGRADE);
       admin.updateFeatures(Map.of(LEVEL, update), new UpdateFeaturesOptions()).all().get();
+      Until.holds("records are streamed", this::hasStreams);
       endStep(LEVEL + " from " + before + " to " + newest, 0, watch);
     }
+  }
+
+  private boolean hasStreams() throws IOException {
+    for (int id : cluster.ids()) {
+      if (cluster.node(id).output().contains("are streamed")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Ends the load, compares what is there with what was acknowledged, and stops the nodes. */

@@ -23,6 +23,7 @@ import io.barnabas.clusters.simulation.records.LateProposals;
 import io.barnabas.clusters.simulation.records.Racks;
 import io.barnabas.clusters.simulation.records.Records;
 import io.barnabas.clusters.simulation.records.Retention;
+import io.barnabas.clusters.simulation.records.Streams;
 import io.barnabas.clusters.simulation.records.WeakTopic;
 import io.barnabas.clusters.simulation.schemas.RegistryFeature;
 import io.barnabas.clusters.simulation.security.Acls;
@@ -86,6 +87,7 @@ public final class Features {
           new Kind(Damage.NAME, 15, Damage::new),
           new Kind(TwoPassCopy.NAME, 10, TwoPassCopy::new),
           new Kind("late proposals", 20, LateProposals::new),
+          new Kind(Streams.NAME, 75, Streams::new),
           new Kind(Invariants.NAME, 100, Invariants::new),
           new Kind("records", 100, Records::new),
           new Kind("faults", 100, CommonFaults::new),

@@ -91,6 +91,7 @@ final class SafetyRules {
             CauseMutations.all(),
             DamageRules.all(),
             CopyRules.all(),
+            StreamRules.all(),
             groups(),
             transactions(),
             QueueRules.all(),

@@ -29,6 +29,8 @@ class SimulationTest {
       Map.ofEntries(
           entry("acknowledged batches", 50.0),
           entry("records read", 150.0),
+          entry("seeds with streamed records", 0.6),
+          entry("returns from a stream to Fetch", 1.0),
           entry("faults after a write to a journal", 0.05),
           entry("commits acknowledged", 8.0),
           entry("commits refused", 0.15),

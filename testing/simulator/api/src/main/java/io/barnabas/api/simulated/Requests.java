@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -213,8 +214,18 @@ public final class Requests {
 
   /** Asks for an unclean election of the first partition of a topic. */
   public static Errors electUncleanly(TestClient client, String topic) throws IOException {
+    return elect(client, topic, ElectionType.UNCLEAN);
+  }
+
+  /** Asks for the election of the preferred leader of the first partition of a topic. */
+  public static Errors electPreferred(TestClient client, String topic) throws IOException {
+    return elect(client, topic, ElectionType.PREFERRED);
+  }
+
+  private static Errors elect(TestClient client, String topic, ElectionType type)
+      throws IOException {
     ElectLeadersRequestData request =
-        new ElectLeadersRequestData().setElectionType((byte) 1).setTimeoutMs(WAIT_MS);
+        new ElectLeadersRequestData().setElectionType(type.value).setTimeoutMs(WAIT_MS);
     request
         .topicPartitions()
         .add(

@@ -65,7 +65,11 @@ final class SimulatedConnection implements Connection {
       trace("write", source.remaining());
       ByteBuffer sent = source.slice();
       outgoing.write(source);
-      scheduler.trace().tell(new WorldEvent.Sent(machine.name(), remote, sent, incoming::holdBack));
+      scheduler
+          .trace()
+          .tell(
+              new WorldEvent.Sent(
+                  machine.name(), remote, sent, incoming::holdBack, outgoing::holdBack));
     }
   }
 

@@ -20,7 +20,13 @@ public sealed interface WorldEvent {
    * @param bytes as the program handed them over in one buffer
    * @param reply has the bytes that come back over this connection take at least so many
    *     nanoseconds from now on
+   * @param following does the same for the further bytes in this direction
    */
-  record Sent(String machine, InetSocketAddress to, ByteBuffer bytes, LongConsumer reply)
+  record Sent(
+      String machine,
+      InetSocketAddress to,
+      ByteBuffer bytes,
+      LongConsumer reply,
+      LongConsumer following)
       implements WorldEvent {}
 }

@@ -1,5 +1,7 @@
-package io.barnabas.replica;
+package io.barnabas.replica.manager;
 
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicationState;
 import io.barnabas.replica.isr.Role;
 import java.util.Optional;
 
