@@ -10,5 +10,11 @@ for setting in $CLUSTER_SETTINGS; do
 done
 patiently barnabas cluster ready-to-remove --from-node "$NODES"
 patiently barnabas cluster remove-broker --from-node "$NODES"
-# shellcheck disable=SC2086 # One word for each argument.
-[ -z "$APPLY_OPTIONS" ] || patiently barnabas apply $APPLY_OPTIONS
+if [ -n "$APPLY_OPTIONS" ]; then
+  # Until three brokers have registered, a new topic gets one replica by default, and keeps it.
+  for id in $(seq 0 $((NODES < 3 ? NODES - 1 : 2))); do
+    patiently responds "$(address_of "$id")" /ready || { echo "The pod $NAME-$id is not ready, so the file is not applied." && exit 1; }
+  done
+  # shellcheck disable=SC2086 # One word for each argument.
+  patiently barnabas apply $APPLY_OPTIONS
+fi

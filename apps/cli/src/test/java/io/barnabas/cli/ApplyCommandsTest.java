@@ -167,6 +167,62 @@ class ApplyCommandsTest {
   }
 
   @Test
+  void aRestartWithTheSameFileKeepsWhatAnOperatorHasChanged() throws Exception {
+    NodeSettings settings = settings(Map.of("listeners", "PLAINTEXT://127.0.0.1:0"));
+    String user = "users: {u: {acls: {allow: read, topic: f}}}\n";
+    Path file = write("f.yaml", user + "topics: {f: {partitions: 1}}");
+    try (Node node = Node.start(RealWorld.create(), settings)) {
+      assertThat(appliesAtFirstAttempt(node, settings, file)).isTrue();
+      assertThat(node.image().security().acls()).hasSize(1);
+      new Terminal("-b 127.0.0.1:" + node.addresses().getFirst().getPort())
+          .output("apply " + write("hand.yaml", "users: {u: }\ntopics: {f: {partitions: 2}}"));
+    }
+    try (Node node = Node.start(RealWorld.create(), settings)) {
+      assertThat(appliesAtFirstAttempt(node, settings, file)).isTrue();
+      assertThat(node.image().security().acls()).isEmpty();
+
+      write("f.yaml", user + "topics: {f: {partitions: 2}}");
+      assertThat(appliesAtFirstAttempt(node, settings, file)).isTrue();
+      assertThat(node.image().security().acls()).hasSize(1);
+    }
+  }
+
+  /** The standalone node stands in for the only broker that a new cluster has so far. */
+  @Test
+  void aStartingNodeOfThreeCreatesNoTopicWithTheDefaultOfOneBroker() throws Exception {
+    NodeSettings ofThree =
+        settings(
+            Map.of(
+                "node.id", "1",
+                "listeners", "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
+                "controller.quorum.voters", "1@127.0.0.1:9093,2@127.0.0.1:9193,3@127.0.0.1:9293"));
+    Optional<Path> file = Optional.of(write("f.yaml", "topics: {f: }"));
+    var world = RealWorld.create();
+    try (Node node = Node.start(world, settings(Map.of("listeners", "PLAINTEXT://127.0.0.1:0")))) {
+      assertThat(node.awaitReady()).isTrue();
+      for (String list : new String[] {"", "a:1"}) {
+        AtomicInteger polls = new AtomicInteger();
+        StartupApplication application =
+            StartupApplication.prepare(world, ofThree, file, list, Optional.empty()).orElseThrow();
+        assertThat(application.run(node.addresses(), () -> polls.incrementAndGet() > 2)).isFalse();
+      }
+      assertThat(node.image().topicIds()).isEmpty();
+
+      write("f.yaml", "topics: {f: {replicas: 1}}");
+      assertThat(appliesAtFirstAttempt(node, ofThree, file.get())).isTrue();
+    }
+  }
+
+  private static boolean appliesAtFirstAttempt(Node node, NodeSettings settings, Path file) {
+    assertThat(node.awaitReady()).isTrue();
+    AtomicInteger attempts = new AtomicInteger();
+    return StartupApplication.prepare(
+            RealWorld.create(), settings, Optional.of(file), "", Optional.empty())
+        .orElseThrow()
+        .run(node.addresses(), () -> attempts.incrementAndGet() > 1);
+  }
+
+  @Test
   void aStartingNodeWithSaslNeedsTheSettingsOfAClient() throws Exception {
     NodeSettings settings = settings(SECURED);
     Optional<Path> file = Optional.of(write("f.yaml", "topics: {f: }"));

@@ -1,5 +1,7 @@
 package io.barnabas.cli.apply;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.declared.Declaration;
 import io.barnabas.admin.declared.Inputs;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** Reads a declaration from a real file. The paths in it are relative to its directory. */
 public final class DeclarationFile implements Inputs {
@@ -21,9 +24,11 @@ public final class DeclarationFile implements Inputs {
   }
 
   private final Path file;
+  private final Consumer<byte[]> contents;
 
-  private DeclarationFile(Path file) {
+  private DeclarationFile(Path file, Consumer<byte[]> contents) {
     this.file = file;
+    this.contents = contents;
   }
 
   /**
@@ -32,12 +37,17 @@ public final class DeclarationFile implements Inputs {
    * @throws AdminException if it cannot be read, or has a mistake
    */
   public static Declaration read(Path file) {
+    return read(file, _ -> {});
+  }
+
+  /** Also passes on the content of the file, and then that of each schema file which it names. */
+  static Declaration read(Path file, Consumer<byte[]> contents) {
     boolean isInput = file.toString().equals("-");
     try (InputStream in = isInput ? System.in : new FileInputStream(file.toString())) {
+      byte[] yaml = in.readNBytes(Declaration.MAX_BYTES + 1);
+      contents.accept(yaml);
       return Declaration.parse(
-          isInput ? "(input)" : file.toString(),
-          in.readNBytes(Declaration.MAX_BYTES + 1),
-          new DeclarationFile(file));
+          isInput ? "(input)" : file.toString(), yaml, new DeclarationFile(file, contents));
     } catch (IOException e) {
       throw unreadable(e);
     }
@@ -45,7 +55,9 @@ public final class DeclarationFile implements Inputs {
 
   @Override
   public String schemaInFile(String path) {
-    return readSibling(path, SchemaFile::text);
+    String text = readSibling(path, SchemaFile::text);
+    contents.accept(text.getBytes(UTF_8));
+    return text;
   }
 
   @Override

@@ -1,21 +1,28 @@
 package io.barnabas.cli.apply;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.declared.Declaration;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.net.Client;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -27,13 +34,19 @@ import org.slf4j.LoggerFactory;
  * Creates the topics of {@code start --create-topics} and applies the file of {@code start
  * --apply}. The node serves clients meanwhile, so a file that no longer fits its cluster never
  * takes a broker down. It only withholds the line that says that the node is ready.
+ *
+ * <p>A node applies each content of its file once. Otherwise any restart would undo what an
+ * operator has changed since, or would never become ready after a change that cannot be undone.
  */
 public final class StartupApplication {
   private static final Logger LOG = LoggerFactory.getLogger(StartupApplication.class);
   private static final long FIRST_PAUSE_MS = 250;
   private static final long LONGEST_PAUSE_MS = 10_000;
 
-  /** How long the listed topics wait for further brokers to start. */
+  /** The number of brokers from which on new topics get three replicas by default, and not one. */
+  private static final int ENOUGH_BROKERS = 3;
+
+  /** How long new topics wait for further brokers to start. */
   private static final long BROKERS_WAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final World world;
@@ -41,6 +54,8 @@ public final class StartupApplication {
   private final Optional<Path> file;
   private final List<ListedTopic> topics;
   private final String clientId = ApplyCommand.uniqueClientId(Client.STARTUP_ID_PREFIX);
+
+  private boolean hasAwaitedBrokers;
 
   private StartupApplication(
       World world, OwnListener listener, Optional<Path> file, List<ListedTopic> topics) {
@@ -91,14 +106,14 @@ public final class StartupApplication {
   public boolean run(List<InetSocketAddress> bound, BooleanSupplier isStopping) {
     ClientFactory cluster = listener.clients(bound);
     if (!topics.isEmpty()) {
-      createTopics(cluster);
+      createTopics(cluster, isStopping);
     }
     String lastFailure = "";
     for (long pauseMs = FIRST_PAUSE_MS; !isStopping.getAsBoolean(); ) {
       try {
-        file.ifPresent(path -> apply(cluster, path));
-        return true;
-      } catch (AdminException | KafkaException e) {
+        return file.isEmpty() || apply(cluster, file.get(), isStopping);
+      } catch (RuntimeException e) {
+        // An exception that ended this thread would halt the node.
         String failure = ErrorMessages.of(e).replace('\n', ' ');
         if (!failure.equals(lastFailure)) {
           LOG.warn("The file is not applied yet, and the node keeps trying. {}", failure);
@@ -111,23 +126,78 @@ public final class StartupApplication {
     return false;
   }
 
-  private void apply(ClientFactory cluster, Path path) {
+  /** Returns false if the node has begun to stop first. */
+  private boolean apply(ClientFactory cluster, Path path, BooleanSupplier isStopping) {
+    MessageDigest digest = AppliedHash.newDigest();
+    Declaration declaration = DeclarationFile.read(path, digest::update);
+    String hash = HexFormat.of().formatHex(digest.digest());
+    AppliedHash applied = new AppliedHash(world.disk(), listener.settings().metadataLogDir());
+    if (applied.matches(hash)) {
+      LOG.info(
+          "{} has not changed since this node applied it, so it is not applied again. To compare"
+              + " it with the cluster, run 'barnabas apply' with --dry-run.",
+          path);
+      return true;
+    }
     try (Admin admin = cluster.admin(clientId);
         Reports reports = cluster.reports(clientId)) {
-      ApplyCommand.applyWithDefaults(
-          admin, reports, DeclarationFile.read(path), line -> LOG.info("{}", line));
+      if (declaration.topics().stream().anyMatch(it -> !it.isAbsent() && it.replicas().isEmpty())
+          && !awaitBrokersForDefault(admin, isStopping)) {
+        return false;
+      }
+      ApplyCommand.applyWithDefaults(admin, reports, declaration, line -> LOG.info("{}", line));
     }
+    applied.store(hash);
+    return true;
   }
 
-  private void createTopics(ClientFactory cluster) {
+  /**
+   * Waits for the third broker of a cluster that is likely to get one. The first brokers of a new
+   * cluster are ready before it, and a topic that they created would keep a single replica.
+   *
+   * @return false if the node has begun to stop first
+   */
+  private boolean awaitBrokersForDefault(Admin admin, BooleanSupplier isStopping) {
+    NodeSettings settings = listener.settings();
+    ClusterSettings own = settings.cluster();
+    int controllers = Math.max(own.voters().size(), own.bootstrapServers().size());
+    if (hasAwaitedBrokers
+        || !own.hasQuorum()
+        || (own.isController() && controllers < ENOUGH_BROKERS)
+        || settings.values().ifGiven(NewTopicSettings.REPLICATION_FACTOR).isPresent()) {
+      return true;
+    }
+    DescribeClusterOptions registered = new DescribeClusterOptions().includeFencedBrokers(true);
+    long deadlineNanos = world.clock().nanoTime() + BROKERS_WAIT_NANOS;
+    while (Blocking.await(admin.describeCluster(registered).nodes()).size() < ENOUGH_BROKERS) {
+      if (isStopping.getAsBoolean()) {
+        return false;
+      } else if (world.clock().nanoTime() - deadlineNanos >= 0) {
+        LOG.warn(
+            "No third broker has started within a minute, so new topics get one replica by default."
+                + " To avoid this wait, give each topic's replicas, or"
+                + " default.replication.factor.");
+        break;
+      }
+      world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(FIRST_PAUSE_MS));
+    }
+    hasAwaitedBrokers = true;
+    return true;
+  }
+
+  private void createTopics(ClientFactory cluster, BooleanSupplier isStopping) {
     long deadlineNanos = world.clock().nanoTime() + BROKERS_WAIT_NANOS;
     try (Admin admin = cluster.admin(clientId)) {
+      if (topics.stream().anyMatch(it -> it.replicas().isEmpty())
+          && !awaitBrokersForDefault(admin, isStopping)) {
+        return;
+      }
       for (ListedTopic topic : topics) {
         while (!tryToCreate(admin, topic, world.clock().nanoTime() - deadlineNanos < 0)) {
           world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(FIRST_PAUSE_MS));
         }
       }
-    } catch (AdminException | KafkaException e) {
+    } catch (RuntimeException e) {
       LOG.error("The listed topics are not created. {}", ErrorMessages.of(e));
     }
   }
