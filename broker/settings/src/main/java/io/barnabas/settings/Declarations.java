@@ -122,12 +122,14 @@ public final class Declarations {
           value -> ((Short) value.orElseThrow()).intValue());
     }
 
-    public Setting.Builder<Long> ofLong(String name, long byDefault, Validator validator) {
+    public Setting.Builder<Long> ofLong(
+        String name, long byDefault, @Nullable Validator validator) {
       return of(
           name, ConfigDef.Type.LONG, byDefault, validator, value -> (Long) value.orElseThrow());
     }
 
-    public Setting.Builder<Double> ofDouble(String name, double byDefault, Validator validator) {
+    public Setting.Builder<Double> ofDouble(
+        String name, double byDefault, @Nullable Validator validator) {
       return of(
           name, ConfigDef.Type.DOUBLE, byDefault, validator, value -> (Double) value.orElseThrow());
     }

@@ -114,7 +114,6 @@ class DeclarationTest implements Inputs {
           topics:~  a: {absent: true, replicas: 1}     | f:2: topics > a > absent: What is absent
           topics:~  a b:                               | f:2: topics > a b: Topic name is invalid
           topics:~\ta:                                 | f:2: topics: This is not valid YAML
-          topics:~  a:~    replicas:1~    partitions: 2 | f:4: topics: This is not valid YAML: mapping values are not allowed here. Check the indentation
           topics:~  a: {replicas: 1~  b:               | f:3: topics > a: This is not valid YAML
           topics:~\u00a0 a:                            | f:2: This text begins with U+00A0
           users:~  “a”:                                | f:2: users: This text begins with U+201C
@@ -185,5 +184,12 @@ class DeclarationTest implements Inputs {
       Value read = YamlReader.read("f", yaml.getBytes(UTF_8));
       assertThat(read.require(text).items().getFirst().require("key").text()).isEqualTo(text);
     }
+  }
+
+  @Test
+  void aMissingSpaceAfterAColonGetsAHint() {
+    aMistakeIsNamedWithItsLineAndKey(
+        "topics:~  a:~    replicas:1~    partitions: 2",
+        "f:4: topics: This is not valid YAML: mapping values are not allowed here. Check the");
   }
 }

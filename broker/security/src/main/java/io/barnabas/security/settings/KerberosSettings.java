@@ -51,7 +51,7 @@ record KerberosSettings(Optional<KerberosAccount> mirrors) {
                   + " refused.");
   private static final Setting<Double> WINDOW_FACTOR =
       DECLARE
-          .ofDouble("sasl.kerberos.ticket.renew.window.factor", 0.8, (_, _) -> {})
+          .ofDouble("sasl.kerberos.ticket.renew.window.factor", 0.8, null)
           .live()
           .doc(
               LOW,
@@ -59,12 +59,12 @@ record KerberosSettings(Optional<KerberosAccount> mirrors) {
                   + " the jitter, at most 0.95 is used. A change applies after the next login.");
   private static final Setting<Double> JITTER =
       DECLARE
-          .ofDouble("sasl.kerberos.ticket.renew.jitter", 0.05, (_, _) -> {})
+          .ofDouble("sasl.kerberos.ticket.renew.jitter", 0.05, null)
           .live()
           .doc(LOW, "The largest random share that is added to " + WINDOW_FACTOR + ".");
   private static final Setting<Long> MIN_INTERVAL_MS =
       DECLARE
-          .ofLong("sasl.kerberos.min.time.before.relogin", 60_000, (_, _) -> {})
+          .ofLong("sasl.kerberos.min.time.before.relogin", 60_000, null)
           .live()
           .doc(
               LOW,
