@@ -90,6 +90,36 @@ class ColdReadsTest {
     });
   }
 
+  private record Range(long from, long to) {}
+
+  /** A real file remembers only its last check, and maps itself for each check outside of that. */
+  @Test
+  void theCheckForAPrefetchCoversThatOfTheNextRead() {
+    run(() -> {
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(Samples.ID, Samples.config());
+        for (int i = 0; i < 20; i++) {
+          log.append(Samples.batch("v".repeat(40_000), "v".repeat(40_000)), Samples.CLIENT);
+        }
+        Thread reader = Thread.currentThread();
+        List<Range> checks = new ArrayList<>();
+        world.disk().onPageCacheCheck((position, count) -> {
+          if (Thread.currentThread().equals(reader)) {
+            checks.add(new Range(position, position + count));
+          }
+        });
+        for (int offset = 0; offset < 10; offset += 2) {
+          log.read(offset, Long.MAX_VALUE, 100_000, true).close();
+        }
+        assertThat(checks).as("for each read and each prefetch").hasSize(10);
+        for (int read = 2; read < checks.size(); read += 2) {
+          assertThat(checks.get(read).from).isGreaterThanOrEqualTo(checks.get(read - 1).from);
+          assertThat(checks.get(read).to).isLessThanOrEqualTo(checks.get(read - 1).to);
+        }
+      }
+    });
+  }
+
   @Test
   void aReadErrorReachesTheWaitingCaller() {
     run(() -> {

@@ -172,7 +172,9 @@ public final class LogReads {
     LogSlice found = log.directory.coldReads().read(search, inMemory);
     if (found.isCut() && found.sizeBytes() > 0 && maxBytes >= MIN_READ_AHEAD_BYTES) {
       FileRegion last = found.regions().getLast();
-      prefetchIfCold(found.lastSegment(), (int) last.position() + last.length(), maxBytes);
+      int end = (int) last.position() + last.length();
+      Segment segment = found.lastSegment();
+      prefetchIfCold(segment, segment.indexedPositionBefore(end), end, maxBytes);
     }
     return found;
   }
@@ -185,14 +187,20 @@ public final class LogReads {
     }
     Segment segment = now.segments().get(now.indexOf(fromOffset));
     int from = segment.positionAtOrBefore(fromOffset);
-    prefetchIfCold(segment, from, maxBytes);
+    prefetchIfCold(segment, from, from, maxBytes);
     return Math.clamp(segment.size() - from, 0, maxBytes);
   }
 
-  private void prefetchIfCold(Segment segment, int position, int maxBytes) {
+  /**
+   * Prefetches from a position on, unless the page cache has the bytes.
+   *
+   * @param checkFrom where the later read will begin its own check of the page cache. The file
+   *     reuses the answer of this check only for a range that lies within it
+   */
+  private void prefetchIfCold(Segment segment, int checkFrom, int position, int maxBytes) {
     int length = Math.min(bytesToCheck(maxBytes), segment.size() - position);
     try {
-      if (length > 0 && !segment.file.isInMemory(position, length)) {
+      if (length > 0 && !segment.file.isInMemory(checkFrom, position - checkFrom + length)) {
         log.directory.coldReads().prefetch(segment, position, length);
       }
     } catch (IOException e) {

@@ -498,6 +498,11 @@ public final class Segment {
     return offsetIndex.positionAtOrBefore(offset - baseOffset);
   }
 
+  /** Returns the highest indexed file position below a position, or 0 if there is none. */
+  public int indexedPositionBefore(int position) {
+    return offsetIndex.positionNotAbove(position - 1L);
+  }
+
   /**
    * Returns a cursor at the first batch whose last offset is at least the given offset, or null if
    * there is none before {@code upToPosition}.

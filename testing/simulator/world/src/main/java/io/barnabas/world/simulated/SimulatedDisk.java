@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,7 @@ public final class SimulatedDisk implements Disk {
   private @Nullable SimulatedMachine machine;
   private SeededRandom random = new SeededRandom(0);
   private long reads;
+  private BiConsumer<Long, Long> pageCacheListener = (_, _) -> {};
 
   /** An empty disk. */
   public SimulatedDisk(long totalBytes) {
@@ -69,6 +71,15 @@ public final class SimulatedDisk implements Disk {
   /** Returns how many reads of files have begun. */
   public long reads() {
     return reads;
+  }
+
+  /** Passes the position and length of each later {@link DiskFile#isInMemory} to a listener. */
+  public void onPageCacheCheck(BiConsumer<Long, Long> listener) {
+    pageCacheListener = listener;
+  }
+
+  void recordPageCacheCheck(long position, long count) {
+    pageCacheListener.accept(position, count);
   }
 
   /**

@@ -46,6 +46,7 @@ final class SimulatedFile implements DiskFile {
   @Override
   public boolean isInMemory(long position, long count) throws IOException {
     checkOpen();
+    disk.recordPageCacheCheck(position, count);
     return position % 3 != 0;
   }
 
