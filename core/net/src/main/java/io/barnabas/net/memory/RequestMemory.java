@@ -302,6 +302,8 @@ public final class RequestMemory {
     Lane lane = slab.lane();
     if (lane != null && !slab.isResident() && waiting == 0 && lane.tryReserve(0, slab.capacity())) {
       slab.chargeTo(lane, true);
+      // A request may have begun to wait meanwhile. It may fit now, and no release need follow.
+      wakeWaiters();
     }
   }
 
