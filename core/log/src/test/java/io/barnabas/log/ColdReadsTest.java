@@ -103,11 +103,13 @@ class ColdReadsTest {
         }
         Thread reader = Thread.currentThread();
         List<Range> checks = new ArrayList<>();
-        world.disk().onPageCacheCheck((position, count) -> {
-          if (Thread.currentThread().equals(reader)) {
-            checks.add(new Range(position, position + count));
-          }
-        });
+        world
+            .disk()
+            .onPageCacheCheck((position, count) -> {
+              if (Thread.currentThread().equals(reader)) {
+                checks.add(new Range(position, position + count));
+              }
+            });
         for (int offset = 0; offset < 10; offset += 2) {
           log.read(offset, Long.MAX_VALUE, 100_000, true).close();
         }

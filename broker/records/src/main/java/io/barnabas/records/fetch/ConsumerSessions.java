@@ -24,8 +24,8 @@ final class ConsumerSessions {
   static final int SESSION_BYTES = 600;
 
   /**
-   * The number of sessions from which idle ones are evicted although there is space. The session of
-   * a consumer that is gone still listens to its replicas, which slows down their appends.
+   * The number of sessions from which idle ones are evicted although there is space, so that the
+   * sessions of consumers that are gone do not fill the heap share.
    */
   static final int MAX_WITH_IDLE_SESSIONS = 1_000;
 

@@ -135,10 +135,28 @@ final class FetchSession {
     try {
       // A partition that has replaced this one is ready, and begins to listen at its own read.
       if (!closed && partition.equals(partitions.get(partition.key()))) {
-        partition.listenTo(replica, reader, () -> ready.changed(partition.key()));
+        partition.listenTo(replica, reader, () -> onChange(partition.key()));
       }
     } finally {
       lock.unlock();
+    }
+  }
+
+  /**
+   * Marks a partition as due for a read, and stops listening until that read if it is overdue.
+   * Otherwise the sessions of clients that are gone would slow down every append.
+   */
+  private void onChange(FetchedPartition.Key key) {
+    // A thread that appends or fsyncs must not wait for the lock. The next change tries again.
+    if (ready.changed(key) && lock.tryLock()) {
+      try {
+        FetchedPartition partition = partitions.get(key);
+        if (partition != null && ready.isOverdue(key)) {
+          partition.stopListening();
+        }
+      } finally {
+        lock.unlock();
+      }
     }
   }
 

@@ -13,9 +13,16 @@ import java.util.concurrent.locks.ReentrantLock;
  * only briefly, because the threads that append and fsync take it too.
  */
 final class ReadyPartitions {
+  /** How many needless notifications between two reads show that the client is slow or gone. */
+  static final int MAX_REPEATED_CHANGES = 1_000;
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Set<FetchedPartition.Key> keys = new LinkedHashSet<>();
   private long changes;
+
+  /** The changes since the last {@link #take} of partitions that were due for a read already. */
+  private long repeatedChanges;
+
   private Runnable waiting = ReadyPartitions::doNothing;
 
   private static void doNothing() {}
@@ -29,18 +36,35 @@ final class ReadyPartitions {
   /**
    * Marks a partition as due for a read because its replica has changed, and wakes the waiting
    * fetch.
+   *
+   * @return whether the partition {@link #isOverdue}
    */
-  void changed(FetchedPartition.Key key) {
+  boolean changed(FetchedPartition.Key key) {
     Runnable wake;
+    boolean isOverdue;
     lock.lock();
     try {
-      keys.add(key);
+      isOverdue = !keys.add(key) && ++repeatedChanges > MAX_REPEATED_CHANGES;
       changes++;
       wake = waiting;
     } finally {
       lock.unlock();
     }
     wake.run();
+    return isOverdue;
+  }
+
+  /**
+   * Returns whether a partition is due for a read, and no read has followed very many changes. Any
+   * waiting fetch was woken then, and the next {@link #take} returns the partition.
+   */
+  boolean isOverdue(FetchedPartition.Key key) {
+    lock.lock();
+    try {
+      return repeatedChanges > MAX_REPEATED_CHANGES && keys.contains(key);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Adds partitions without waking the waiting fetch. */
@@ -59,6 +83,7 @@ final class ReadyPartitions {
     try {
       List<FetchedPartition.Key> taken = new ArrayList<>(keys);
       keys.clear();
+      repeatedChanges = 0;
       return new Taken(taken, changes);
     } finally {
       lock.unlock();

@@ -127,6 +127,29 @@ class SessionFetchTest {
   }
 
   @Test
+  void aSessionThatIsNotReadStopsListeningUntilItsNextRead() {
+    run((node, topic, session, fetch) -> {
+      List<String> woken = new ArrayList<>();
+      fetch.listen(() -> woken.add("woken"));
+      int appends = ReadyPartitions.MAX_REPEATED_CHANGES + 2;
+      for (int i = 0; i < appends; i++) {
+        node.append(topic, 5, "a");
+      }
+      woken.clear();
+      node.append(topic, 5, "b");
+      assertThat(woken).isEmpty();
+
+      assertThat(read(session, fetch)).containsExactly(5);
+      ask(session, wanted(topic, 5, appends + 1));
+      assertThat(read(session, fetch)).containsExactly(5);
+      assertThat(read(session, fetch)).isEmpty();
+      node.append(topic, 5, "c");
+      assertThat(woken).isNotEmpty();
+      assertThat(read(session, fetch)).containsExactly(5);
+    });
+  }
+
+  @Test
   void aLeaderThatChangesIsNoticed() {
     run((node, topic, session, fetch) -> {
       node.apply(
