@@ -15,12 +15,16 @@ import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.RawClient;
 import io.barnabas.harness.RawSasl;
 import java.io.IOException;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -118,8 +122,38 @@ class OpaAuthorizerTest {
           .isEqualTo("UnknownServerException");
       if (kind == SubjectKind.BARNABAS) {
         assertARevocationStopsAWaitingFetch(broker);
+        assertExportAndApplyWorkWithoutAcls(broker);
       }
     }
+  }
+
+  private void assertExportAndApplyWorkWithoutAcls(BrokerProcess broker) throws Exception {
+    Properties admin = new Properties();
+    plainClient(broker.bootstrapServers(), "admin")
+        .forEach((key, value) -> admin.put(key, value.toString()));
+    Path config = directory.resolve("admin.properties");
+    try (Writer writer = Files.newBufferedWriter(config)) {
+      admin.store(writer, "");
+    }
+    Path quota =
+        Files.writeString(
+            directory.resolve("quota.yaml"), "users: {bob: {quotas: {producer_byte_rate: 4096}}}");
+    Path acl =
+        Files.writeString(
+            directory.resolve("acl.yaml"),
+            "users: {bob: {acls: [{allow: [read], topic: orders}]}}");
+
+    assertThat(command(config, "apply", quota.toString()).exitCode()).isZero();
+    assertThat(command(config, "apply", acl.toString()).errors()).contains("Take the ACLs out");
+    CommandLine.Result export = command(config, "export");
+    assertThat(export.output()).contains("salaries", "producer_byte_rate");
+    assertThat(export.errors()).contains("The file has no ACLs.");
+  }
+
+  private CommandLine.Result command(Path config, String... arguments) throws Exception {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--client-config", config.toString()));
+    return CommandLine.end(directory, CommandLine.begin(directory, all));
   }
 
   private static void assertWriteInput(String input) {

@@ -28,7 +28,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -119,7 +118,8 @@ public record Export(
             .toList();
     withPassword.forEach(name -> users.put(name, new LinkedHashMap<>()));
     warnOf(withPassword, "Passwords cannot be read, so the file has none for these users");
-    Acls.list(admin, ResourcePatternFilter.ANY, Optional.empty()).stream()
+    Acls.sorted(Acls.allIfListed(admin, cause -> warnings.accept("The file has no ACLs. " + cause)))
+        .stream()
         .collect(Collectors.groupingBy(acl -> Names.ofPrincipal(acl.principal())))
         .forEach((name, acls) ->
             users.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put("acls", aclItems(acls)));

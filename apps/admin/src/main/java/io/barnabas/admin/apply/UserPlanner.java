@@ -1,12 +1,12 @@
 package io.barnabas.admin.apply;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.Blocking;
 import io.barnabas.admin.apply.Change.Action;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.declared.Declaration.Section;
 import io.barnabas.admin.declared.Declaration.User;
 import io.barnabas.admin.declared.Names;
+import io.barnabas.admin.security.Acls;
 import io.barnabas.admin.security.ProtectedUsers;
 import io.barnabas.admin.security.Tokens;
 import io.barnabas.admin.security.Users;
@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +58,7 @@ final class UserPlanner {
   private void planAll() {
     draft.requireOnCluster(AclOperation.DESCRIBE);
     Users.list(admin).forEach(user -> mechanismsByUser.put(user.user(), user.mechanisms()));
-    Collection<AclBinding> acls = Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values());
+    Collection<AclBinding> acls = Acls.allIfListed(admin, this::planWithoutAcls);
     for (User user : users) {
       user.userName()
           .ifPresent(
@@ -74,6 +73,13 @@ final class UserPlanner {
             .map(Names::ofPrincipal)
             .toList(),
         users.stream().map(User::name).collect(Collectors.toSet()));
+  }
+
+  private void planWithoutAcls(String cause) {
+    if (users.stream().anyMatch(user -> !user.acls().isEmpty())) {
+      throw new AdminException("Take the ACLs out of the file. " + cause);
+    }
+    draft.warn("ACLs are not compared. " + cause);
   }
 
   private void plan(User user, String name) {

@@ -11,12 +11,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
@@ -52,6 +54,19 @@ public final class Acls {
     return sorted(
         Blocking.await(
             admin.describeAcls(filter(resources, principal, AclOperation.ANY)).values()));
+  }
+
+  /**
+   * Returns all ACLs. If the cluster's authorizer is a plug-in that cannot list any, it passes the
+   * node's explanation to {@code whenUnlisted}, and returns none.
+   */
+  public static Collection<AclBinding> allIfListed(Admin admin, Consumer<String> whenUnlisted) {
+    try {
+      return Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values());
+    } catch (UnknownServerException e) {
+      whenUnlisted.accept(String.valueOf(e.getMessage()));
+      return List.of();
+    }
   }
 
   public static List<Acl> create(Admin admin, List<AclBinding> acls) {
