@@ -12,6 +12,7 @@ import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.WriteThroughFile;
+import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -79,6 +80,47 @@ class GrowingJournalTest {
     }
     if (SEEDS.isFullScale()) {
       assertThat(seedsThatShrank).isGreaterThan(SEEDS.count() / 5);
+    }
+  }
+
+  /**
+   * A truncation writes the waiting rounds while it holds its log's lock. Here each of those rounds
+   * has records of the other log, which is locked by its own truncation.
+   */
+  @Test
+  void twoTruncationsDoNotWaitForEachOtherWhileRoundsAreQueued() {
+    SimulatedDisk disk = new SimulatedDisk(1L << 30);
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
+    RunEnd end =
+        world.run(() -> {
+          LogDirectory directory = LogDirectory.open(world, DIRECTORY, OPTIONS);
+          List<Partition> partitions = List.of(new Partition(0), new Partition(1));
+          List<PartitionLog> logs = new ArrayList<>();
+          for (Partition partition : partitions) {
+            logs.add(directory.openOrCreate(partition.id, config("retention.ms", "-1")));
+            append(logs.getLast(), partition, 0);
+          }
+          PartitionLog.flushForAcknowledgement(logs);
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          disk.hang(
+              DelayRange.ofMicros(500_000, 500_000), path -> path.toString().contains("/journal."));
+          for (int i = 0; i < 6; i++) {
+            append(logs.get(i % 2), partitions.get(i % 2), 3_000);
+          }
+          for (PartitionLog log : logs) {
+            var _ = world.threads().startPlatform("truncation", () -> truncateToOneRecord(log));
+          }
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(10));
+          assertThat(logs).allMatch(log -> log.view().logEndOffset() == 1);
+        });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  private static void truncateToOneRecord(PartitionLog log) {
+    try {
+      log.truncateTo(1, 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -48,9 +48,13 @@ final class JournalRound {
       file.recordNewestEntry(log, entry);
     }
 
-    /** Notifies the log's owner that its entries in this round are durable. */
+    /**
+     * Notifies the log's owner that its entries in this round are durable, unless they are fsynced
+     * or truncated already. A truncation writes rounds while it holds its log's lock, so two
+     * truncations that notified each other's logs would deadlock.
+     */
     void notifyOwner() {
-      if (owner != null) {
+      if (owner != null && !log.isFsynced(entry)) {
         owner.onDurableInJournal(end);
       }
     }
