@@ -8,16 +8,13 @@ import java.io.IOException;
 public final class NoMemoryException extends IOException {
   public NoMemoryException(int bytes, OutOfMemoryError cause) {
     super(
-        "there is no memory outside the heap for %s bytes: lower queued.max.request.bytes or raise"
-                .formatted(bytes)
-            + " -XX:MaxDirectMemorySize",
+        ("there is no memory outside the heap for %s bytes: lower queued.max.request.bytes or give"
+                + " the node more memory")
+            .formatted(bytes),
         cause);
   }
 
   public NoMemoryException(OutOfMemoryError cause) {
-    super(
-        "there is no memory outside the heap: lower queued.max.request.bytes or raise"
-            + " -XX:MaxDirectMemorySize",
-        cause);
+    super("there is no memory outside the heap: raise -XX:MaxDirectMemorySize", cause);
   }
 }
