@@ -39,13 +39,10 @@ public final class SharedDeclarations {
 
   /** Declared here, so that a node without plug-ins loads no class of their module. */
   public static final BackgroundTask PLUGINS =
-      BackgroundTask.named(
-              "PLUGINS",
-              Retries.whileDue(0, 60),
-              "runs the plug-ins, and notes calls that throw, are slow or do not return")
+      BackgroundTask.named("PLUGINS", Retries.whileDue(0, 60), "runs the plug-ins")
           .whileFailing(
-              "The requests that need the plug-in are delayed or fail, and clients try again."
-                  + " Nothing is allowed without its verdict.",
+              "The requests that need the plug-in are delayed or fail. Nothing is allowed without"
+                  + " its verdict.",
               "Check the server that the plug-in asks, and see the node's log output. Restart the"
                   + " node if a call never returns.");
 
