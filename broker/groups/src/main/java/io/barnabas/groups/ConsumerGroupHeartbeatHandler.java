@@ -4,6 +4,7 @@ import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Handler;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.groups.consumer.ConsumerGroup;
+import io.barnabas.groups.consumer.ConsumerLimits;
 import io.barnabas.groups.consumer.RegexSearch;
 import io.barnabas.groups.consumer.VisibleTopics;
 import io.barnabas.groups.state.GroupCommand;
@@ -44,6 +45,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
 
   private final Groups groups;
   private final RegexSearch search;
+  private final long regexRefreshMs;
 
   /**
    * The latest heartbeat of each member that has not been submitted to the coordinator yet, because
@@ -62,7 +64,9 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
     this.images = images;
 
     this.groups = groups;
-    search = new RegexSearch(world, ConsumerGroupSettings.limits(settings.values()).assignors());
+    ConsumerLimits limits = ConsumerGroupSettings.limits(settings.values());
+    search = new RegexSearch(world, limits.assignors());
+    regexRefreshMs = limits.regexRefreshIntervalMs();
   }
 
   @Override
@@ -79,7 +83,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
     ClusterImage image = images.get();
     Access access = call.access();
     CompletableFuture<Optional<RegexMatches>> found =
-        findRegexMatches(request, call.version(), image);
+        findRegexMatches(request, call.version(), image, access);
     Predicate<String> byAccess = topic -> AccessChecks.showsTopic(access, topic);
     Predicate<String> isVisible =
         access.mayWait() ? askInAdvance(request.groupId(), found, image, byAccess) : byAccess;
@@ -152,10 +156,20 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
   }
 
   private CompletableFuture<Optional<RegexMatches>> findRegexMatches(
-      ConsumerGroupHeartbeatRequestData request, int version, ClusterImage image) {
+      ConsumerGroupHeartbeatRequestData request, int version, ClusterImage image, Access access) {
     try {
       return groups.read(
-          request.groupId(), state -> search.matches(request, version, state, image));
+          request.groupId(),
+          state -> {
+            if (!access.mayWait()) {
+              return search.matches(request, version, state, image);
+            }
+            // The verdicts of an authorizer plug-in change without a change of the metadata.
+            long oldMs = world.clock().wallTimeMillis() - regexRefreshMs;
+            return search
+                .matchAgainIfOld(request, state, image, oldMs)
+                .orElseGet(() -> search.matches(request, version, state, image));
+          });
     } catch (ApiException e) {
       // This node does not coordinate the group now. The command's response will say so.
       return CompletableFuture.completedFuture(Optional.empty());

@@ -114,7 +114,7 @@ public final class GroupsFeature implements Feature {
         Route.local(new ListGroupsHandler(groups)),
         Route.local(new DeleteGroupsHandler(groups)).audited(auditor),
         Route.local(new OffsetCommitHandler(groups)).audited(auditor),
-        Route.local(new TxnOffsetCommitHandler(replicas, groups, verifier)),
+        Route.local(new TxnOffsetCommitHandler(world.threads(), replicas, groups, verifier)),
         Route.local(new OffsetFetchHandler(groups, check::confirmLeadership)),
         Route.local(new OffsetDeleteHandler(images, groups)).audited(auditor));
   }

@@ -1,5 +1,6 @@
 package io.barnabas.groups;
 
+import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.api.verification.VerificationErrors;
@@ -12,6 +13,7 @@ import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.Threads;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -58,13 +60,16 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
    */
   private static final int OLD_ERRORS = 8;
 
+  private final Threads threads;
   private final Replicas replicas;
   private final Groups groups;
   private final TransactionVerifier verifier;
   private final OffsetCommits commits;
 
-  TxnOffsetCommitHandler(Replicas replicas, Groups groups, TransactionVerifier verifier) {
+  TxnOffsetCommitHandler(
+      Threads threads, Replicas replicas, Groups groups, TransactionVerifier verifier) {
     super(ApiKeys.TXN_OFFSET_COMMIT, 0, 6);
+    this.threads = threads;
     this.replicas = replicas;
     this.groups = groups;
     this.verifier = verifier;
@@ -145,8 +150,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
             Set.of(partition),
             told.adds());
     CompletableFuture<Map<TopicPartition, Errors>> _ =
-        verifier
-            .verify(verification)
+        Futures.forAccessChecks(threads, call.access(), verifier.verify(verification))
             .whenComplete((errors, defect) -> {
               Errors error =
                   defect == null

@@ -80,7 +80,10 @@ class TxnOffsetCommitTest {
                         .setCommittedOffset(offset)));
     FakeCall call = new FakeCall(version);
     new TxnOffsetCommitHandler(
-            node.replicas, groups, new TransactionVerifier(node.world, node.coordinator))
+            node.world.threads(),
+            node.replicas,
+            groups,
+            new TransactionVerifier(node.world, node.coordinator))
         .handle(
             new TxnOffsetCommitRequestData()
                 .setTransactionalId("writer")

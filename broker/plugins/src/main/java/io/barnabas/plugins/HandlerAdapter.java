@@ -1,6 +1,5 @@
 package io.barnabas.plugins;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,12 +35,20 @@ record HandlerAdapter(
     }
   }
 
-  private Optional<Exception> ask(Callback[] callbacks) throws IOException {
+  private Optional<Exception> ask(Callback[] callbacks) throws Exception {
+    // The plug-in may clear the password, so it is copied first.
+    Optional<QuotedSecret> secret = QuotedSecret.findIn(callbacks);
     try {
       plugin.handle(callbacks);
       return Optional.empty();
-    } catch (UnsupportedCallbackException | AuthenticationException e) {
+    } catch (UnsupportedCallbackException e) {
       return Optional.of(e);
+    } catch (Exception e) {
+      Exception safe = secret.isPresent() ? secret.get().hideIn(e) : e;
+      if (safe instanceof AuthenticationException) {
+        return Optional.of(safe);
+      }
+      throw safe;
     }
   }
 

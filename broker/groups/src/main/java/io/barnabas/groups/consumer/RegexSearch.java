@@ -92,6 +92,33 @@ public final class RegexSearch {
   }
 
   /**
+   * Starts to match a member's unchanged regular expression again, if the group's matches are old.
+   * Returns empty if they are not.
+   *
+   * @param oldMs the latest wall time at which matches count as old
+   */
+  public Optional<CompletableFuture<Optional<RegexMatches>>> matchAgainIfOld(
+      ConsumerGroupHeartbeatRequestData request,
+      GroupsState state,
+      ClusterImage image,
+      long oldMs) {
+    if (request.subscribedTopicRegex() != null || request.memberEpoch() <= EpochMember.JOIN_EPOCH) {
+      return Optional.empty();
+    }
+    return state
+        .group(request.groupId(), ConsumerGroup.class)
+        .flatMap(group ->
+            group
+                .member(request.memberId())
+                .flatMap(member -> member.metadata().regex())
+                .filter(regex ->
+                    Optional.ofNullable(group.regexes().get(regex))
+                        .filter(known -> known.resolvedMs() <= oldMs)
+                        .isPresent()))
+        .map(regex -> find(regex, image, true));
+  }
+
+  /**
    * Returns the member's regular expression if it must be matched against all topic names before
    * the heartbeat is processed.
    */

@@ -55,7 +55,9 @@ final class RegexTopics {
     before.members().values().forEach(member -> member.metadata().regex().ifPresent(used::add));
     for (String regex : used) {
       ResolvedRegex known = group.regexes().get(regex);
-      boolean isCompared = before.isRegexResolved(regex, image);
+      boolean isRefreshed =
+          known != null && isRefreshDue(step, known) && precomputedMatches(regex, seen).isPresent();
+      boolean isCompared = before.isRegexResolved(regex, image) && !isRefreshed;
       if (known == null || !isCompared || known.version() != image.version()) {
         Set<String> topics =
             known == null || !isCompared

@@ -96,7 +96,10 @@ public final class PluginAdmission implements Admission {
 
   @Override
   public Access access(Client client, ApiKeys api) {
-    return accessFor(client, RequestHeading.of(api, api.latestVersion(), ""), ClientActivity.NONE);
+    // The console's client ID makes the check cover the browser's address too.
+    String clientId = client.browser().map(Client.CONSOLE_ID_PREFIX::concat).orElse("");
+    return accessFor(
+        client, RequestHeading.of(api, api.latestVersion(), clientId), ClientActivity.NONE);
   }
 
   @Override

@@ -241,6 +241,9 @@ public final class FakePlugins implements AutoCloseable {
         }
       }
       var asked = (PlainAuthenticateCallback) callbacks[1];
+      if (script().deniedNames.contains(new String(asked.password()))) {
+        throw new IOException("cannot look up " + new String(asked.password()));
+      }
       asked.authenticated(new String(asked.password()).equals("right"));
     }
   }

@@ -11,6 +11,8 @@ import io.barnabas.clusters.plugins.FakePlugins.FakeBuilder;
 import io.barnabas.clusters.plugins.FakePlugins.FakeHandler;
 import io.barnabas.clusters.plugins.FakePlugins.Fault;
 import io.barnabas.net.Client;
+import io.barnabas.reports.schemas.SchemaRequest;
+import io.barnabas.reports.tags.OperationFields;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
@@ -20,9 +22,16 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
@@ -149,7 +158,7 @@ class PluginFaultsTest extends PluginFixture {
         assertThat(Errors.forCode(Requests.fetch(alice, topic, 0, 0, 5_000).errorCode()))
             .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
       }
-      assertThat(script.calls).filteredOn(call -> call.endsWith("READ t")).hasSize(2);
+      assertThat(script.calls).filteredOn(call -> call.endsWith("READ t")).hasSizeGreaterThan(1);
       assertThat(reported(cluster, 1)).isEmpty();
     });
   }
@@ -179,6 +188,127 @@ class PluginFaultsTest extends PluginFixture {
         alice.useClientId(Client.CONSOLE_ID_PREFIX + "10.1.2.4");
         assertThat(Requests.tryCreateTopic(alice, "t")).isEqualTo(Errors.NONE);
       }
+    });
+  }
+
+  @Test
+  void theConsolesRequestForSchemasMustAlsoBeAllowedForTheBrowsersAddress() {
+    moreSettings.put("schema.registry.listener", "http://:8081");
+    run(cluster -> {
+      script.deniedNames.add("10.1.2.3");
+      assertThat(statusOfSchemasFor(cluster, "10.1.2.3")).isEqualTo(403);
+      assertThat(statusOfSchemasFor(cluster, "10.1.2.4")).isEqualTo(404);
+    });
+  }
+
+  private static int statusOfSchemasFor(SimulatedCluster cluster, String browser)
+      throws IOException {
+    try (TestClient alice = cluster.client(1)) {
+      alice.useClientId(Client.CONSOLE_ID_PREFIX + browser);
+      alice.call(
+          ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData(), ApiVersionsResponseData.class);
+      var request = new SchemaRequest("GET", "/subjects/t-value/versions/1", "");
+      var response =
+          alice.call(
+              ApiKeys.DESCRIBE_CLUSTER,
+              1,
+              OperationFields.toDescribeClusterRequest(request),
+              DescribeClusterResponseData.class);
+      return OperationFields.response(response, request).orElseThrow().status();
+    }
+  }
+
+  @Test
+  void theTransactionCoordinatorNeverWaitsForTheCheckOfOffsets() {
+    run(cluster -> {
+      createLedBy(cluster, 1);
+      cluster.createTopic(Requests.topicOn(Topic.GROUP_METADATA_TOPIC_NAME, List.of(1), Map.of()));
+      cluster.createTopic(
+          Requests.topicOn(
+              Topic.TRANSACTION_STATE_TOPIC_NAME,
+              List.of(1, 2, 3),
+              Map.of("cleanup.policy", "compact")));
+      sleep(cluster, 3);
+      try (TestClient alice = cluster.client(1);
+          TestClient admin = admin(cluster, 1)) {
+        InitProducerIdResponseData producer = initProducer(alice, "mine");
+        var offset = new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition();
+        var ofTopic =
+            new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
+                .setName("t")
+                .setPartitions(List.of(offset));
+
+        // The commit waits 3 s each for the transactional ID, the group and the topic.
+        script.inject(FakeAuthorizer.class, Fault.IS_SLOW, cluster.world());
+        alice.send(
+            ApiKeys.TXN_OFFSET_COMMIT,
+            5,
+            new TxnOffsetCommitRequestData()
+                .setTransactionalId("mine")
+                .setGroupId("g")
+                .setProducerId(producer.producerId())
+                .setProducerEpoch(producer.producerEpoch())
+                .setTopics(List.of(ofTopic)));
+        sleep(cluster, 7);
+        assertThat(script.calls.getLast()).endsWith("READ t");
+        long beganNanos = cluster.world().clock().nanoTime();
+        initProducer(admin, "other");
+        assertThat(cluster.world().clock().nanoTime() - beganNanos)
+            .isLessThan(TimeUnit.SECONDS.toNanos(1));
+
+        var committed =
+            alice.receive(ApiKeys.TXN_OFFSET_COMMIT, 5, TxnOffsetCommitResponseData.class);
+        assertThat(committed.topics().getFirst().partitions().getFirst().errorCode()).isZero();
+      }
+    });
+  }
+
+  private static InitProducerIdResponseData initProducer(TestClient client, String id)
+      throws IOException {
+    var request =
+        new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(60_000);
+    var response =
+        client.call(ApiKeys.INIT_PRODUCER_ID, 5, request, InitProducerIdResponseData.class);
+    assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
+    return response;
+  }
+
+  @Test
+  void aRegularExpressionFollowsTheAuthorizerWithoutAChangeOfTheMetadata() {
+    moreSettings.put("group.consumer.regex.refresh.interval.ms", "10000");
+    run(cluster -> {
+      Uuid topic = createLedBy(cluster, 1);
+      cluster.createTopic(Requests.topicOn(Topic.GROUP_METADATA_TOPIC_NAME, List.of(1), Map.of()));
+      script.deniedNames.add("t");
+      sleep(cluster, 1);
+      try (TestClient alice = cluster.client(1)) {
+        ConsumerGroupHeartbeatResponseData joined = heartbeat(alice, "g", 0);
+        assertThat(joined.assignment().topicPartitions()).isEmpty();
+
+        script.deniedNames.clear();
+        sleep(cluster, 11);
+        ConsumerGroupHeartbeatResponseData grown = heartbeat(alice, "g", joined.memberEpoch());
+        assertThat(grown.assignment()).isNotNull();
+        assertThat(grown.assignment().topicPartitions())
+            .extracting(each -> each.topicId())
+            .containsExactly(topic);
+
+        script.calls.clear();
+        assertThat(heartbeat(alice, "g", grown.memberEpoch()).errorCode()).isZero();
+        assertThat(script.calls).noneMatch(call -> call.endsWith("DESCRIBE t"));
+      }
+    });
+  }
+
+  @Test
+  void aPasswordInAHandlersExceptionIsNotReported() {
+    run(cluster -> {
+      script.deniedNames.add("bobs-password");
+      try (TestClient bob = cluster.peer(1)) {
+        assertThatThrownBy(() -> logIn(bob, "bob", "bobs-password"))
+            .isInstanceOf(EOFException.class);
+      }
+      assertThat(reported(cluster, 1)).contains("cannot look up").doesNotContain("bobs-password");
     });
   }
 

@@ -36,6 +36,9 @@ abstract class PluginFixture {
 
   @AutoClose final FakePlugins script = new FakePlugins();
 
+  /** The settings that a test adds before it runs the cluster. */
+  final Map<String, String> moreSettings = new TreeMap<>();
+
   /**
    * Runs three nodes with every kind of plug-in. The clients of PLAINTEXT are alice, and the nodes
    * are the super user admin at their own listener.
@@ -61,6 +64,7 @@ abstract class PluginFixture {
     settings.put("alter.config.policy.class.name", FakePolicy.class.getName());
     settings.put("super.users", "User:admin");
     settings.put("offsets.topic.num.partitions", "1");
+    settings.putAll(moreSettings);
     SimulatedCluster.run(
         1,
         3,
