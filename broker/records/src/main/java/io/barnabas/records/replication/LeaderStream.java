@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +67,12 @@ final class LeaderStream implements StreamConnection {
   private final HeapAllowance heap;
   private final boolean hasWindow;
   private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /**
+   * A request that has failed or was refused. It ends the stream before its turn, because the last
+   * request on a replaced connection is never answered.
+   */
+  private volatile @Nullable CompletableFuture<ApiMessage> unserved;
 
   // Only the stream's thread uses the following fields.
   private final StreamSubscriptions subscriptions;
@@ -147,6 +154,10 @@ final class LeaderStream implements StreamConnection {
   @Override
   public List<StreamedPartition> takeResponses() throws IOException {
     checkStillWanted();
+    CompletableFuture<ApiMessage> ending = unserved;
+    if (ending != null) {
+      awaitServed(ending);
+    }
     List<StreamedPartition> entries = new ArrayList<>();
     while (!inFlight.isEmpty() && inFlight.getFirst().isDone()) {
       FetchResponseData response = takeOldestResponse();
@@ -161,12 +172,19 @@ final class LeaderStream implements StreamConnection {
   }
 
   private FetchResponseData takeOldestResponse() throws IOException {
-    FetchResponseData response = (FetchResponseData) await(inFlight.removeFirst());
+    FetchResponseData response = awaitServed(inFlight.removeFirst());
+    takenResponses++;
+    lastResponseNanos = world.clock().nanoTime();
+    return response;
+  }
+
+  /** Returns a request's response, and throws if the request has failed or was refused. */
+  private static FetchResponseData awaitServed(CompletableFuture<ApiMessage> request)
+      throws IOException {
+    FetchResponseData response = (FetchResponseData) await(request);
     if (!TaggedField.STREAM.isIn(response)) {
       throw new IOException("the leader does not serve it");
     }
-    takenResponses++;
-    lastResponseNanos = world.clock().nanoTime();
     return response;
   }
 
@@ -216,7 +234,12 @@ final class LeaderStream implements StreamConnection {
         peers.send(ends.address(), ApiKeys.FETCH, LeaderConnection.VERSION, request, timeoutMs);
     inFlight.add(response);
     Runnable wake = onResponse;
-    var _ = response.whenComplete((_, _) -> wake.run());
+    var _ = response.whenComplete((message, failure) -> {
+      if (failure != null || !TaggedField.STREAM.isIn(message)) {
+        unserved = response;
+      }
+      wake.run();
+    });
   }
 
   @Override

@@ -47,6 +47,9 @@ class StreamedReplicationTest {
   private static final int LONG_MS = 20_000;
   private static final String MODE = "replica.stream.mode";
 
+  /** A test that sets this gets a separate listener for nodes, NODES. */
+  private static final String PROTOCOLS = "listener.security.protocol.map";
+
   private interface Body {
     void run(Run run) throws Exception;
   }
@@ -63,7 +66,7 @@ class StreamedReplicationTest {
     SimulatedWorld world = new SimulatedWorld(1, options);
     RunEnd end =
         world.run(() -> {
-          SimulatedCluster cluster = new SimulatedCluster(world, 3, false, settings);
+          SimulatedCluster cluster = new SimulatedCluster(world, 3, settings.containsKey(PROTOCOLS), settings);
           cluster.startAll();
           Run run;
           try (TestClient client = cluster.client(1)) {
@@ -231,6 +234,29 @@ class StreamedReplicationTest {
           assertThat(Collections.max(latencies)).isLessThan(4 * CYCLE_MICROS);
           assertThat(run.state().partitionEpoch()).isEqualTo(partitionEpoch);
           assertThat(run.count(2, TrafficCounters.STREAM_FALLBACKS)).isOne();
+        });
+  }
+
+  @Test
+  void anExpiringSaslSessionDelaysRecordsOnlyForANewConnection() {
+    run(
+        Map.of(
+            PROTOCOLS,
+            "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,NODES:SASL_PLAINTEXT",
+            "sasl.enabled.mechanisms",
+            "PLAIN",
+            "sasl.mechanism.inter.broker.protocol",
+            "PLAIN",
+            "listener.name.nodes.plain.sasl.jaas.config",
+            "org.apache.kafka.common.security.plain.PlainLoginModule required username=node"
+                + " password=good user_node=good;",
+            "connections.max.reauth.ms",
+            "8000"),
+        run -> {
+          assertThat(run.streamed()).containsExactly(2, 3);
+          assertThat(Collections.max(run.produce(80, 50_000, 100))).isLessThan(10 * CYCLE_MICROS);
+          assertThat(run.count(2, TrafficCounters.STREAM_FALLBACKS)).isOne();
+          run.cluster().await("both are streamed", LONG_MS, () -> run.streamed().size() == 2);
         });
   }
 
