@@ -234,12 +234,13 @@ final class LeaderStream implements StreamConnection {
         peers.send(ends.address(), ApiKeys.FETCH, LeaderConnection.VERSION, request, timeoutMs);
     inFlight.add(response);
     Runnable wake = onResponse;
-    var _ = response.whenComplete((message, failure) -> {
-      if (failure != null || !TaggedField.STREAM.isIn(message)) {
-        unserved = response;
-      }
-      wake.run();
-    });
+    var _ =
+        response.whenComplete((message, failure) -> {
+          if (failure != null || !TaggedField.STREAM.isIn(message)) {
+            unserved = response;
+          }
+          wake.run();
+        });
   }
 
   @Override

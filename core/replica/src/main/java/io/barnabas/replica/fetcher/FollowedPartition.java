@@ -59,6 +59,7 @@ final class FollowedPartition {
   private long leaderStart;
   private boolean caughtUp;
   private boolean agreesWithLeader;
+  private boolean lastFetchHadRecords;
   private volatile long lagRecords;
   private int failures;
   private long notBeforeNanos;
@@ -119,7 +120,15 @@ final class FollowedPartition {
         && failures == 0
         && tieredStart == null
         && subscriptionPause.isOver(nowNanos)
-        && replica.isReadable();
+        && replica.isReadable()
+        && !isFetchingEarlierEpochs();
+  }
+
+  /** Whether more batches of earlier leader epochs may follow, which a stream would refuse. */
+  private boolean isFetchingEarlierEpochs() {
+    return lastFetchHadRecords
+        && !replica.mirror().isMirrored()
+        && log.latestEpoch().value() < leaderEpoch;
   }
 
   RetryPause subscriptionPause() {
@@ -304,6 +313,7 @@ final class FollowedPartition {
       replica.missedMarkerCheck().recordLogEmptied();
       return;
     }
+    lastFetchHadRecords = batches.hasRemaining();
     append(batches, leadersStart);
     applyLeaderOffsets(fetched);
   }

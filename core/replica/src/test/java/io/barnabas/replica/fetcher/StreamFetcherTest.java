@@ -176,6 +176,27 @@ class StreamFetcherTest extends FollowerFixture {
   }
 
   @Test
+  void aPartitionIsFetchedWhileItsLeaderSendsRecordsOfAnEarlierEpoch() {
+    run(
+        _ -> line,
+        (replicas, image) -> {
+          replicas.reconcile(inEpoch(image, EPOCH)).join();
+          awaitAllWanted();
+          sleepMs(300);
+          afterResponse();
+          line.offer(stream);
+          afterResponse(entry(NOTHING, 0));
+          sleepMs(10);
+          afterResponse(record(7, 0, EPOCH - 1));
+          sleepMs(10);
+          assertThat(stream.reports()).isEmpty();
+          afterResponse(record(7, 1, EPOCH));
+          sleepMs(10);
+          assertThat(stream.reports()).containsExactly(2L);
+        });
+  }
+
+  @Test
   void aBrokenStreamReturnsItsPartitions() {
     runStreamed(replicas -> {
       stream.isBroken = true;

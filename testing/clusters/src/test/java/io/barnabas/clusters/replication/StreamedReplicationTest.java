@@ -66,7 +66,8 @@ class StreamedReplicationTest {
     SimulatedWorld world = new SimulatedWorld(1, options);
     RunEnd end =
         world.run(() -> {
-          SimulatedCluster cluster = new SimulatedCluster(world, 3, settings.containsKey(PROTOCOLS), settings);
+          SimulatedCluster cluster =
+              new SimulatedCluster(world, 3, settings.containsKey(PROTOCOLS), settings);
           cluster.startAll();
           Run run;
           try (TestClient client = cluster.client(1)) {
