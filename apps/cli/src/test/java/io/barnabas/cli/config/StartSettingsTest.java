@@ -47,7 +47,9 @@ class StartSettingsTest {
             assertThat(message.lines())
                 .satisfiesExactly(
                     line -> assertThat(line).startsWith("Invalid value 0 for the setting log."),
-                    line -> assertThat(line).startsWith(file + ":1: metric.reporters: No other"),
+                    line ->
+                        assertThat(line)
+                            .startsWith(file + ":1: metric.reporters: Metrics reporters"),
                     line -> assertThat(line).startsWith(file + ":2: Invalid value x for the"),
                     line -> assertThat(line).contains("config check " + file)));
   }

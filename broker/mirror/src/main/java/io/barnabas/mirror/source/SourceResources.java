@@ -62,7 +62,7 @@ public final class SourceResources {
     if (kerberos.isEmpty() || !isListed(source, MirrorSettings.KERBEROS_SOURCES)) {
       throw new InvalidConfigurationException(
           ("For Kerberos, node %s needs mirror.kerberos.jaas.config, and each of the source's"
-               + " addresses in %s.")
+                  + " addresses in %s.")
               .formatted(node.nodeId(), MirrorSettings.KERBEROS_SOURCES.name()));
     }
     return kerberos.get();

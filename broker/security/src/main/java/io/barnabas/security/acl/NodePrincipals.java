@@ -65,7 +65,7 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     if (PluginSettings.authorizer(settings.values()).isPresent()) {
       throw new StartupException(
           ("Add this node's principal %s to super.users. Nodes must not depend on the authorizer"
-               + " plug-in.")
+                  + " plug-in.")
               .formatted(String.join(" or ", own)));
     }
     LOG.warn(

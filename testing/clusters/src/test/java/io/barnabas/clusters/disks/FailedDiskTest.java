@@ -93,7 +93,10 @@ class FailedDiskTest {
 
           cluster.crash(1);
           disk.heal();
-          ClusterImage image = cluster.begin(1).join().image();
+          var restarted = cluster.begin(1).join();
+          // If node 1 is the active controller again, the other brokers must first reconnect to it.
+          cluster.world().threads().sleep(SECOND_NANOS);
+          ClusterImage image = restarted.image();
 
           assertThat(image.topicByName("t").orElseThrow().partitions().values())
               .hasSize(2 * NODES)
