@@ -52,6 +52,7 @@ class BrokerSettingsTest {
           "max.decompressed.message.bytes",
           "node.id",
           "process.roles",
+          "max.incremental.fetch.session.cache.slots",
           "queued.max.request.bytes",
           "remote.log.manager.task.interval.ms",
           "replica.selector.class");
