@@ -56,15 +56,16 @@ final class FollowerSession {
    * Builds the next fetch request for an update that has already been applied to {@link
    * WantedPartitions}.
    *
-   * @param sharers the number of sessions that share the limit for a response's records
+   * @param limits the limits of this request. A throttled partition keeps the configured limit, so
+   *     that it does not exceed its rate in large bursts
    */
-  FetchRequestData request(FetchSessionUpdate order, int sharers) {
+  FetchRequestData request(FetchSessionUpdate order, PeerFetch.Bounds limits) {
     Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
     for (FetchPosition each : next.isFull() ? wanted.all() : order.changed()) {
       topics
           .computeIfAbsent(each.id().topicId(), id -> new FetchTopic().setTopicId(id))
           .partitions()
-          .add(partition(each, bounds));
+          .add(partition(each, each.isThrottled() ? bounds : limits));
     }
     Map<Uuid, ForgottenTopic> forgotten = new LinkedHashMap<>();
     for (TopicIdPartition each : next.isFull() ? List.<TopicIdPartition>of() : order.removed()) {
@@ -77,8 +78,8 @@ final class FollowerSession {
         .setReplicaState(
             new ReplicaState().setReplicaId(nodeId).setReplicaEpoch(order.brokerEpoch()))
         .setMaxWaitMs(order.maxWaitMs())
-        .setMinBytes(bounds.minBytes())
-        .setMaxBytes(bounds.maxBytes() / sharers)
+        .setMinBytes(limits.minBytes())
+        .setMaxBytes(limits.maxBytes())
         .setSessionId(next.sessionId())
         .setSessionEpoch(next.epoch())
         .setTopics(List.copyOf(topics.values()))

@@ -78,7 +78,8 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
     boolean responded = false;
     try {
       InetSocketAddress to = address();
-      FetchRequestData request = session.request(order, Math.max(1, open.size()));
+      FetchRequestData request =
+          session.request(order, streams.fetchBounds(Math.max(1, open.size())));
       FetchResponseData response =
           (FetchResponseData)
               line.sendAndReceive(to, ApiKeys.FETCH, VERSION, request, order.maxWaitMs());

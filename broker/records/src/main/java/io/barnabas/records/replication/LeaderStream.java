@@ -85,18 +85,12 @@ final class LeaderStream implements StreamConnection {
   /** Whether the leader must still be told that a response with entries is finished. */
   private boolean hasUnreportedEntries;
 
-  /**
-   * Reserves the window in the heap, if it fits, until the stream is closed. The window is never so
-   * small that one partition would get less than with Fetch.
-   *
-   * @param sharers how many streams the node may have, among which the heap share is divided
-   */
-  LeaderStream(World world, Ends ends, PeerFetch.Bounds bounds, int sharers, StreamPolicy policy) {
+  /** Reserves the window in the heap, if it fits, until the stream is closed. */
+  LeaderStream(World world, Ends ends, PeerFetch.Bounds bounds, StreamPolicy policy) {
     this.world = world;
     this.ends = ends;
     heap = world.heap().of(RecordsDeclarations.STREAM_WINDOWS);
-    long fairBytes = Math.max(heap.maxBytes() / sharers, 2L * bounds.partitionMaxBytes());
-    windowBytes = (int) Math.min(bounds.maxBytes(), fairBytes);
+    windowBytes = policy.windowBytes();
     this.policy = policy;
     subscriptions = new StreamSubscriptions(bounds);
     PeerLimits limits =

@@ -2,7 +2,9 @@ package io.barnabas.records.replication;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.records.fetch.RecordsDeclarations;
 import io.barnabas.records.stream.StreamMode;
+import io.barnabas.records.stream.StreamWindow;
 import io.barnabas.replica.link.StreamConnection;
 import io.barnabas.world.World;
 import java.net.InetSocketAddress;
@@ -69,8 +71,39 @@ final class StreamPolicy {
         .get()
         .map(to -> {
           var ends = new LeaderStream.Ends(nodeId, brokerEpoch, leader, brokerEpoch(leader), to);
-          return new LeaderStream(world, ends, bounds, mostFetchers.getAsInt(), this);
+          return new LeaderStream(world, ends, bounds, this);
         });
+  }
+
+  /**
+   * Returns the window of a stream. All fetchers divide a heap share among themselves, but a window
+   * is never so small that one partition would get less than with Fetch.
+   */
+  int windowBytes() {
+    long shareBytes = world.heap().of(RecordsDeclarations.STREAM_WINDOWS).maxBytes();
+    long fairBytes =
+        Math.max(shareBytes / mostFetchers.getAsInt(), 2L * bounds.partitionMaxBytes());
+    return (int) Math.min(bounds.maxBytes(), fairBytes);
+  }
+
+  /**
+   * Returns the limits of the next ordinary fetch. Producers may write as fast as a stream carries
+   * their records, and a follower that is behind must be faster than that to catch up. So where
+   * streams are used, a fetch may carry a whole window, and twice as much of a partition as a
+   * stream may have in flight.
+   *
+   * @param sharers the number of connections to this leader, which share the limit for a response
+   */
+  PeerFetch.Bounds fetchBounds(int sharers) {
+    int sharedBytes = bounds.maxBytes() / sharers;
+    if (findObstacle().isPresent()) {
+      return new PeerFetch.Bounds(bounds.minBytes(), sharedBytes, bounds.partitionMaxBytes());
+    }
+    long partitionBytes = 2L * StreamWindow.RESPONSES_PER_PARTITION * bounds.partitionMaxBytes();
+    return new PeerFetch.Bounds(
+        bounds.minBytes(),
+        Math.max(sharedBytes, windowBytes()),
+        (int) Math.min(partitionBytes, Integer.MAX_VALUE));
   }
 
   /** Returns the reason why there should be no stream now, if there is one. */

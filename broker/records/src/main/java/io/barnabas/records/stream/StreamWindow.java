@@ -9,9 +9,9 @@ import java.util.Map;
  * Counts the bytes of records in the responses that a follower has not finished yet, in total and
  * for each subscription. Not thread-safe.
  */
-final class StreamWindow {
+public final class StreamWindow {
   /** The most that one partition may have in flight, as a multiple of its limit per response. */
-  private static final int RESPONSES_PER_PARTITION = 4;
+  public static final int RESPONSES_PER_PARTITION = 4;
 
   private record Sent(long response, StreamedPartition.Id id, int bytes) {}
 

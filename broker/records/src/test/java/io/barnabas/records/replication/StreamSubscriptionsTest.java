@@ -22,7 +22,7 @@ class StreamSubscriptionsTest {
       new StreamSubscriptions(PeerFetch.Bounds.DEFAULTS);
 
   private void moveTo(long offset) {
-    FetchPosition position = new FetchPosition(PARTITION, 0, offset, 0, 0, 0, -1);
+    FetchPosition position = new FetchPosition(PARTITION, 0, offset, 0, 0, 0, -1, false);
     subscriptions.apply(new FetchSessionUpdate(1, List.of(position), List.of(), 500));
   }
 

@@ -178,7 +178,8 @@ final class FollowedPartition {
         replica.replication().wasReadAsFollower() || !agreesWithLeader
             ? replica.highWatermark()
             : FetchPosition.HIGH_WATERMARK_NOT_AWAITED,
-        log.compactedEnd().orElse(CompactedEnds.NONE));
+        log.compactedEnd().orElse(CompactedEnds.NONE),
+        isThrottled());
   }
 
   /**

@@ -88,6 +88,7 @@ public interface LeaderConnector {
    *     after it has risen; or {@link #HIGH_WATERMARK_NOT_AWAITED}
    * @param compactedEnd the offset below which this log is compacted, or -1 if the topic is not
    *     compacted
+   * @param isThrottled whether the follower's replication throttle applies to this replica
    */
   record FetchPosition(
       TopicIdPartition id,
@@ -96,7 +97,8 @@ public interface LeaderConnector {
       int lastFetchedEpoch,
       long logStartOffset,
       long highWatermark,
-      long compactedEnd) {
+      long compactedEnd,
+      boolean isThrottled) {
     /**
      * The value that tells the leader not to respond merely because the high watermark has risen
      * (KIP-1166). A follower sends it if no consumer reads from it.

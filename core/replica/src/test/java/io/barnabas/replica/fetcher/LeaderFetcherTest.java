@@ -83,7 +83,7 @@ public class LeaderFetcherTest extends FollowerFixture {
     run((replicas, image) -> {
       assertThat(afterResponse().changed()).isEmpty();
       FetchSessionUpdate one = afterResponse(record(7, 0));
-      assertThat(one.changed()).containsExactly(new FetchPosition(id(7), 0, 1, 0, 0, 1, -1));
+      assertThat(one.changed()).containsExactly(new FetchPosition(id(7), 0, 1, 0, 0, 1, -1, false));
       assertThat(one.removed()).isEmpty();
       FetchSessionUpdate two = afterResponse(record(7, 1), record(3, 0));
       assertThat(two.changed()).extracting(FetchPosition::id).containsExactly(id(7), id(3));
@@ -102,7 +102,7 @@ public class LeaderFetcherTest extends FollowerFixture {
           new FetchedPartition(
               id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)), -1);
       assertThat(afterResponse(parting).changed())
-          .containsExactly(new FetchPosition(id(7), 0, 4, -1, 4, 4, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 4, -1, 4, 4, -1, false));
       // The leader's log starts within this batch.
       SimpleRecord record = new SimpleRecord(new byte[1]);
       ByteBuffer batch =
@@ -111,7 +111,7 @@ public class LeaderFetcherTest extends FollowerFixture {
               afterCheckpoint(
                       new FetchedPartition(id(7), Errors.NONE, batch, 6, 4, Optional.empty(), -1))
                   .changed())
-          .containsExactly(new FetchPosition(id(7), 0, 6, 0, 4, 6, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 6, 0, 4, 6, -1, false));
     });
   }
 
@@ -129,7 +129,7 @@ public class LeaderFetcherTest extends FollowerFixture {
       FetchedPartition within =
           new FetchedPartition(id(7), Errors.NONE, batch, 5, 3, Optional.empty(), -1);
       assertThat(afterCheckpoint(within).changed())
-          .containsExactly(new FetchPosition(id(7), 0, 5, 0, 3, 5, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 5, 0, 3, 5, -1, false));
     });
   }
 
@@ -143,7 +143,7 @@ public class LeaderFetcherTest extends FollowerFixture {
           new FetchedPartition(
               id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)), -1);
       assertThat(afterCheckpoint(parting).changed())
-          .containsExactly(new FetchPosition(id(7), 0, 4, 0, 2, 4, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 4, 0, 2, 4, -1, false));
     });
   }
 
@@ -164,7 +164,7 @@ public class LeaderFetcherTest extends FollowerFixture {
           new FetchedPartition(
               id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)), -1);
       assertThat(afterResponse(parting).changed())
-          .containsExactly(new FetchPosition(id(7), 1, 3, 0, 0, 3, -1));
+          .containsExactly(new FetchPosition(id(7), 1, 3, 0, 0, 3, -1, false));
     });
   }
 
@@ -192,7 +192,7 @@ public class LeaderFetcherTest extends FollowerFixture {
       world.disk().heal();
       world.threads().sleep(2 * LogDirectoryOptions.defaults().checkpointIntervalMs() * 1_000_000);
       assertThat(afterResponse().changed())
-          .containsExactly(new FetchPosition(id(7), 0, 3, 0, 2, 3, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 3, 0, 2, 3, -1, false));
     });
   }
 
@@ -226,7 +226,8 @@ public class LeaderFetcherTest extends FollowerFixture {
       world.threads().sleep(SECOND_NANOS / 10);
       FetchSessionUpdate order = line.orders().get(before);
       assertThat(order.removed()).containsExactly(id(4));
-      assertThat(order.changed()).containsExactly(new FetchPosition(id(5), 1, 0, -1, 0, 0, -1));
+      assertThat(order.changed())
+          .containsExactly(new FetchPosition(id(5), 1, 0, -1, 0, 0, -1, false));
     });
   }
 

@@ -194,6 +194,34 @@ class StreamedReplicationTest {
     assertThat(micros.getFirst()).isGreaterThan(3 * micros.getLast());
   }
 
+  /** The load is twice what fetches of replica.fetch.max.bytes would carry. */
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "4"})
+  void aFollowerCatchesUpUnderALoadThatOnlyAStreamCarries(String fetchers) {
+    run(
+        Map.of(
+            "replica.fetch.max.bytes", "32768",
+            "replica.fetch.response.max.bytes", "262144",
+            "num.replica.fetchers", fetchers,
+            "replica.lag.time.max.ms", "1000"),
+        run -> {
+          run.cluster().world().machine("n3").pause();
+          run.produce(1, 0, 100);
+          assertThat(run.replica(1).inSyncReplicas()).containsExactly(1, 2);
+          var load =
+              run.cluster()
+                  .world()
+                  .threads()
+                  .startVirtual("load", () -> run.produce(1_500, 1_500, 8_000));
+          run.sleep(200_000);
+          run.cluster().world().machine("n3").resume();
+          run.sleep(2_000_000);
+          assertThat(run.replica(1).inSyncReplicas()).containsExactlyInAnyOrder(1, 2, 3);
+          assertThat(run.streamed()).containsExactly(2, 3);
+          load.join();
+        });
+  }
+
   @Test
   void autoKeepsFetchBetweenNodesThatAreClose() {
     run(

@@ -62,6 +62,9 @@ public final class Streams implements SimulatedFeature {
     if (run.plan().has("small windows", 30)) {
       nodes.set("replica.fetch.response.max.bytes", Integer.toString(1_000 + run.below(2_000)));
     }
+    if (run.plan().has("small fetches", 20)) {
+      nodes.set("replica.fetch.max.bytes", Integer.toString(100 + run.below(900)));
+    }
   }
 
   @Override
