@@ -149,7 +149,7 @@ final class RealConnection implements Connection {
       if (!channel.isOpen()) {
         throw new ClosedChannelException();
       }
-      return file.channel().transferTo(position, count, channel);
+      return file.transferTo(position, count, channel);
     } finally {
       transferOrClose.unlock();
       if (closing) {

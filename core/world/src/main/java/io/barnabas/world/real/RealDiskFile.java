@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -100,8 +101,12 @@ final class RealDiskFile implements DiskFile {
     endWhenOpened = end;
   }
 
-  FileChannel channel() {
-    return channel;
+  /**
+   * Sends bytes to a non-blocking socket without a copy. It can wait for the disk like any read,
+   * because the kernel may have evicted the bytes since they were found in the page cache.
+   */
+  long transferTo(long position, long count, SocketChannel target) throws IOException {
+    return carriers.run(() -> channel.transferTo(position, count, target));
   }
 
   @Override
