@@ -14,6 +14,11 @@ public final class RecordsNode {
 
   /** As {@link DataNode#with}. */
   public static void with(World world, int sessionSlots, DataNode.Body body) throws Exception {
+    with(world, new FetchLimits(1 << 20, sessionSlots, "PLAINTEXT"::equals, true), body);
+  }
+
+  /** As {@link DataNode#with}, with these limits of fetches. */
+  public static void with(World world, FetchLimits limits, DataNode.Body body) throws Exception {
     DataNode.with(
         world,
         node -> {
@@ -24,7 +29,7 @@ public final class RecordsNode {
                   node.replicas,
                   new Quotas(node.world.clock(), node::image),
                   new TransactionVerifier(node.world, node.coordinator),
-                  new FetchLimits(1 << 20, sessionSlots, "PLAINTEXT"::equals, true),
+                  limits,
                   () -> StreamMode.ALWAYS,
                   ProduceChecks.NONE));
           body.run(node);

@@ -296,6 +296,14 @@ public final class PartitionLog {
   }
 
   /**
+   * Starts to load the batches that follow an open slice of this log into the page cache, if the
+   * read that found the slice has reached its limit of {@code maxBytes}. Does not wait for them.
+   */
+  public void prefetchAfter(LogSlice found, int maxBytes) {
+    parts.reads().prefetchAfter(found, maxBytes);
+  }
+
+  /**
    * Reads batches for a {@code read_committed} consumer, together with the aborted transactions
    * that overlap them. The slice ends early if there are very many aborted transactions. Otherwise
    * it works like {@link #read}.

@@ -82,12 +82,19 @@ class ColdReadsTest {
         }
         Samples.flushed(log);
         world.disk().slowDown(DelayRange.ofMicros(1_000, 1_000));
-        log.read(0, 3, maxBytes, true).close();
+        readAndPrefetch(log, 0, maxBytes);
         long reads = world.disk().reads();
         world.threads().sleep(100_000_000);
         assertThat(world.disk().reads() > reads).isEqualTo(isPrefetched);
       }
     });
+  }
+
+  private static void readAndPrefetch(PartitionLog log, long offset, int maxBytes)
+      throws IOException {
+    try (LogSlice found = log.read(offset, Long.MAX_VALUE, maxBytes, true)) {
+      log.prefetchAfter(found, maxBytes);
+    }
   }
 
   private record Range(long from, long to) {}
@@ -111,7 +118,7 @@ class ColdReadsTest {
               }
             });
         for (int offset = 0; offset < 10; offset += 2) {
-          log.read(offset, Long.MAX_VALUE, 100_000, true).close();
+          readAndPrefetch(log, offset, 100_000);
         }
         assertThat(checks).as("for each read and each prefetch").hasSize(10);
         for (int read = 2; read < checks.size(); read += 2) {

@@ -25,6 +25,13 @@ final class FetchReader {
   /** The byte limit that stands for reading no records at all, not even a first batch. */
   private static final int NO_RECORDS = -1;
 
+  /**
+   * The most bytes that a fetch reads after the first partition that was not in the page cache, and
+   * the most that it prefetches for the next fetch. Records are sent only when all are loaded, so
+   * many large responses would evict each other's records, which would then be loaded twice.
+   */
+  private static final int MAX_COLD_BYTES = 8 << 20;
+
   private final Replicas replicas;
   private final FetchAuthorization acls;
   private final int maxBytes;
@@ -115,6 +122,7 @@ final class FetchReader {
       int freeBytes = Math.max(0, maxBytes);
       boolean atLeastOneBatch = maxBytes != NO_RECORDS;
       boolean hasPrefetched = false;
+      long totalBytes = 0;
       for (int i = 0; i < partitions.size(); i++) {
         FetchedPartition partition = partitions.get(i);
         FetchSpec spec = partition.spec(freeBytes, atLeastOneBatch, upTo, consumer.leaderOnly());
@@ -123,12 +131,22 @@ final class FetchReader {
                 ? 0
                 : read(partition, i, spec, first ? asks : waits, watcher, result);
         atLeastOneBatch &= size == 0;
+        totalBytes += size;
         freeBytes = Math.max(0, freeBytes - size);
         ReplicaRead read = result.read(i);
+        if (read != null && read.records().isCut() && spec.maxBytes() < partition.maxBytes()) {
+          // The response is full. Looking for batches that fit into the rest could read the disk
+          // for each further partition.
+          freeBytes = 0;
+        }
         if (!hasPrefetched && read != null && read.records().wasCold()) {
           hasPrefetched = true;
+          freeBytes = Math.min(freeBytes, MAX_COLD_BYTES);
           prefetch(partitions.subList(i + 1, partitions.size()), freeBytes, check);
         }
+      }
+      if (totalBytes <= MAX_COLD_BYTES) {
+        prefetchForNextFetch(partitions, result);
       }
       return result;
     } catch (RuntimeException e) {
@@ -155,6 +173,17 @@ final class FetchReader {
                 .prefetch(spec.fetchOffset(), Math.max(0, spec.maxBytes()));
       } catch (ApiException _) {
         // The read of this partition follows, and puts the same error into the response.
+      }
+    }
+  }
+
+  /** Starts to load what follows in the partitions that have more records than were read. */
+  private static void prefetchForNextFetch(List<FetchedPartition> partitions, FetchResult result) {
+    for (int i = 0; i < partitions.size(); i++) {
+      ReplicaRead read = result.read(i);
+      Replica replica = result.replica(i);
+      if (read != null && replica != null && read.records().isCut()) {
+        replica.log().prefetchAfter(read.records(), partitions.get(i).maxBytes());
       }
     }
   }

@@ -18,11 +18,13 @@ import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -95,6 +97,32 @@ class FetchHandlerTest {
           world.disk().heal();
         };
     assertThat(world.run(() -> RecordsNode.with(world, 0, body))).isEqualTo(RunEnd.FINISHED);
+  }
+
+  @Test
+  void aFetchLoadsAtMostEightMebibytesAfterItsFirstColdPartition() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    DataNode.Body body =
+        node -> {
+          Uuid id = node.topic("t", 20, Map.of());
+          FetchPartition[] all = new FetchPartition[20];
+          for (int partition = 0; partition < all.length; partition++) {
+            node.append(id, partition, "x".repeat(1_000_000));
+            all[partition] = at(partition, 0).setPartitionMaxBytes(1 << 20);
+          }
+          List<Long> checks = new ArrayList<>();
+          world.disk().onPageCacheCheck((position, _) -> checks.add(position));
+          FetchRequestData request = Wire.fetch(id, all).setMaxBytes(50 << 20);
+
+          assertThat(partitions(node.fetch(request.setMinBytes(15 << 20).setMaxWaitMs(60_000))))
+              .filteredOn(partition -> !valuesOf(partition).isEmpty())
+              .hasSize(9);
+          assertThat(checks)
+              .as("one for each of ten reads, and two for each of nine prefetches")
+              .hasSizeLessThanOrEqualTo(28);
+        };
+    var limits = new FetchLimits(50 << 20, 0, "PLAINTEXT"::equals, true);
+    assertThat(world.run(() -> RecordsNode.with(world, limits, body))).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test

@@ -77,7 +77,7 @@ public final class LogReads {
     return read(
         now -> read(now, fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch),
         fromOffset,
-        maxBytes);
+        wantedBytes(maxBytes, atLeastOneBatch));
   }
 
   /**
@@ -92,7 +92,12 @@ public final class LogReads {
         now ->
             readCommitted(now, fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch, enough),
         fromOffset,
-        maxBytes);
+        wantedBytes(maxBytes, atLeastOneBatch));
+  }
+
+  /** Returns a byte limit that is 0 only for a read that can return no batch. */
+  private static int wantedBytes(int maxBytes, boolean atLeastOneBatch) {
+    return Math.max(maxBytes, atLeastOneBatch ? 1 : 0);
   }
 
   /**
@@ -169,14 +174,17 @@ public final class LogReads {
     lifecycle.checkNotCorrupt();
     ColdReads.Search search = () -> searchConsistently(look, LogSlice::close);
     boolean inMemory = isInMemory(segments.state(), fromOffset, maxBytes);
-    LogSlice found = log.directory.coldReads().read(search, inMemory);
-    if (found.isCut() && found.sizeBytes() > 0 && maxBytes >= MIN_READ_AHEAD_BYTES) {
+    return log.directory.coldReads().read(search, inMemory);
+  }
+
+  /** Starts to load the batches that follow a slice. See {@code PartitionLog.prefetchAfter}. */
+  public void prefetchAfter(LogSlice found, int maxBytes) {
+    if (found.isCut() && found.hasLocalBatches() && maxBytes >= MIN_READ_AHEAD_BYTES) {
       FileRegion last = found.regions().getLast();
       int end = (int) last.position() + last.length();
       Segment segment = found.lastSegment();
       prefetchIfCold(segment, segment.indexedPositionBefore(end), end, maxBytes);
     }
-    return found;
   }
 
   /** Starts to load the batches for a later read. See {@code PartitionLog.prefetch}. */
@@ -274,7 +282,7 @@ public final class LogReads {
    */
   private static boolean isInMemory(LogState now, long fromOffset, int maxBytes)
       throws IOException {
-    if (fromOffset < now.startOffset() || fromOffset >= now.endOffset()) {
+    if (maxBytes == 0 || fromOffset < now.startOffset() || fromOffset >= now.endOffset()) {
       return true;
     }
     int index = now.indexOf(fromOffset);

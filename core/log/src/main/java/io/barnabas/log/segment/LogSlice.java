@@ -97,6 +97,11 @@ public final class LogSlice implements AutoCloseable {
     return wasCold;
   }
 
+  /** Returns whether the slice has batches from the local log, as opposed to tiered storage. */
+  public boolean hasLocalBatches() {
+    return sizeBytes > 0 && !held.isEmpty();
+  }
+
   /** Returns the segment that contains the slice's last batch. The slice must not be empty. */
   public Segment lastSegment() {
     return held.getLast();
