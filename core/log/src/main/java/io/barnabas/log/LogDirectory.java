@@ -727,12 +727,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   private void writeRecoveryCheckpoints() throws IOException {
     List<NotWrittenException> postponed = new ArrayList<>();
+    Set<TopicIdPartition> later = PostponedLogs.select(logs.all());
     runOnEachLog(
         logs.all(),
         log -> {
           // Writes the indexes and snapshots that were postponed while the disk was full.
           log.sealRolledSegments().ifPresent(postponed::add);
-          log.writeRecoveryFiles();
+          if (later.contains(log.id())) {
+            log.parts().maintenance().fsyncRolledSegments();
+          } else {
+            log.writeRecoveryFiles();
+          }
         });
     stamp.renew();
     services.checkpoint();

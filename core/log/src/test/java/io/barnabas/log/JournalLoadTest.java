@@ -47,12 +47,14 @@ class JournalLoadTest {
   private static final int FILE_BYTES = 1 << 20;
   private static final double BYTES_PER_SCALED_MB = 1_000_000 / 16.0;
   private static final int USUAL_FILES = 8;
-  private static final ByteBuffer BATCH = batch("x".repeat(950));
 
   /** A request of 400 KB, of which a connection has five in flight. */
   private static final int BATCHES_PER_REQUEST = 25;
 
   private static final int REQUESTS_IN_FLIGHT = 5;
+
+  /** A steady load sends this many batches at a time, which fill 87 % of a journal file. */
+  private static final int BATCHES_PER_ROUND = 14;
 
   /** A fetch response of 10 MiB. */
   private static final int BATCHES_PER_FETCH = 640;
@@ -62,6 +64,7 @@ class JournalLoadTest {
       new SimulatedWorld(1, SimulationOptions.defaults().withInterleaving(50, 50), disk);
   private final List<PartitionLog> logs = new ArrayList<>();
   private JournalOptions journal = JournalOptions.ofBytes(JournalOptions.DEFAULT_BYTES);
+  private ByteBuffer batch = batch("x".repeat(950));
   private long fsyncs;
   private long appendedBytes;
   private int nextLog;
@@ -100,14 +103,14 @@ class JournalLoadTest {
   }
 
   private void append(PartitionLog log, Origin origin) {
-    ByteBuffer bytes = ByteBuffer.allocate(BATCH.remaining()).put(BATCH.duplicate()).flip();
+    ByteBuffer bytes = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
     bytes.putLong(0, origin == Origin.FOLLOWER ? log.view().logEndOffset() : 0).putInt(12, 0);
     try {
       log.append(bytes, AppendContext.unflushed(0, origin));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    appendedBytes += BATCH.remaining();
+    appendedBytes += batch.remaining();
   }
 
   /** Appends a batch to each of the next logs, as a Produce request does. */
@@ -175,7 +178,7 @@ class JournalLoadTest {
     return disk.list(DIRECTORY).stream().filter(it -> it.toString().startsWith("journal.")).count();
   }
 
-  /** The load fills the grown journal twice. */
+  /** The load fills the grown journal, and ends before the next checkpoint. */
   @ParameterizedTest
   @ValueSource(ints = {1, 10, 50})
   @Tag("slow")
@@ -191,6 +194,70 @@ class JournalLoadTest {
         2_000,
         () -> inParallel(4, i -> fetch(logs.subList(500 * i, 500 * (i + 1)), 70L * FILE_BYTES)));
     assertThat(fsyncsPerMb()).isBetween(2.0, 5.0);
+  }
+
+  /**
+   * A checkpoint depends on the real size of each log. This test therefore divides the number of
+   * partitions, the rate and the journal by 64 instead, which leaves the fsyncs per MB the same.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {35, 50})
+  @Tag("slow")
+  void twoThousandPartitionsNeedAtMostFiveFsyncsPerMbOverSeveralCheckpoints(int mbPerSecond) {
+    journal = new JournalOptions(256 << 10, USUAL_FILES, 64, 1, 64 << 10, 500, 2_048);
+    batch = batch("x".repeat(4_000));
+    run(
+        2_000 / 64,
+        () -> {
+          produceSteadily(mbPerSecond * 1_000_000 / 64, 2);
+          fsyncs = 0;
+          appendedBytes = 0;
+          produceSteadily(mbPerSecond * 1_000_000 / 64, 3);
+        });
+    assertThat(fsyncs / (appendedBytes / 1e6)).isBetween(2.0, 5.0);
+  }
+
+  private void produceSteadily(int bytesPerSecond, int minutes) {
+    long pauseNanos =
+        TimeUnit.SECONDS.toNanos(BATCHES_PER_ROUND) * batch.remaining() / bytesPerSecond;
+    long dueNanos = world.clock().nanoTime();
+    for (long i = 0; i < TimeUnit.MINUTES.toNanos(minutes) / pauseNanos; i++) {
+      send(BATCHES_PER_ROUND).join();
+      dueNanos += pauseNanos;
+      world.threads().sleep(Math.max(0, dueNanos - world.clock().nanoTime()));
+    }
+  }
+
+  /** Lets the next checkpoint find that each log has grown by the given number of KiB. */
+  private void growAndAwaitCheckpoint(int... kib) {
+    batch = batch("x".repeat(16_300));
+    for (int i = 0; i < kib.length; i++) {
+      for (int done = 0; done < kib[i] << 10; done += batch.remaining()) {
+        append(logs.get(i), Origin.CLIENT);
+      }
+    }
+    PartitionLog.flushForAcknowledgement(logs);
+    sleepSeconds(60);
+  }
+
+  private List<Boolean> areCovered() {
+    return logs.stream()
+        .map(log -> log.parts().maintenance().lockAndCountUncovered() == 0)
+        .toList();
+  }
+
+  @Test
+  void aCheckpointCoversTheLargestLogsUntilTheAverageIsBelowOneMib() {
+    run(
+        10,
+        () -> {
+          // The six idle logs do not count.
+          sleepSeconds(10);
+          growAndAwaitCheckpoint(2_200, 1_200, 2_400, 1_400);
+          assertThat(areCovered()).startsWith(true, false, true, false);
+          sleepSeconds(120);
+          assertThat(areCovered()).startsWith(true, true, true, true);
+        });
   }
 
   @Test

@@ -179,7 +179,7 @@ final class JournalSpaceManager {
   /** Sets the journal's size limit for this number of logs and for the disk's free space. */
   private void adjustSize(int unsyncedLogs) {
     int usual = options.usualFiles() - options.spareFiles();
-    int wanted = Math.ceilDiv(unsyncedLogs, options.fsyncsPerFile());
+    long wanted = options.filesInUseFor(unsyncedLogs);
     boolean isLarge = wanted > usual || ring.size() > options.usualFiles();
     long affordable = isLarge ? files.affordableFilesInUse() : usual;
     int inUse = ring.limitToFilesInUse(Math.min(wanted, affordable));

@@ -19,10 +19,11 @@ public final class LogMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
 
   /**
-   * The active segment's indexes and a producer snapshot are written once this many bytes are not
-   * covered by them. Recovery may have to read that much after a crash.
+   * The active segment's indexes and a producer snapshot are not written before this many bytes are
+   * not covered by them. After a periodic checkpoint, recovery has to read less than that for the
+   * average log.
    */
-  private static final int RECOVERY_BYTES = 1 << 20;
+  public static final int RECOVERY_BYTES = 1 << 20;
 
   /**
    * Each time the active segment grows by this many bytes, a checkpoint is written without waiting
@@ -78,6 +79,23 @@ public final class LogMaintenance {
   private int bytesNotCoveredByRecoveryFiles() {
     LogState now = segments.state();
     return now.activeBytes() - (now.active() == recoverable ? recoverableBytes : 0);
+  }
+
+  /** Takes the maintenance lock, and returns {@link #bytesNotCoveredByRecoveryFiles}. */
+  public int lockAndCountUncovered() {
+    log.maintenance.lock();
+    try {
+      return bytesNotCoveredByRecoveryFiles();
+    } finally {
+      log.maintenance.unlock();
+    }
+  }
+
+  /** Fsyncs the log if a rolled segment needs that, because its file stays open until then. */
+  public void fsyncRolledSegments() {
+    if (log.queryUnderLock(segments::hasDirtyRolledSegment)) {
+      flushes.flush();
+    }
   }
 
   /**
@@ -163,10 +181,7 @@ public final class LogMaintenance {
   public void writeRecoveryFiles() throws IOException {
     log.maintenance.lock();
     try {
-      if (log.queryUnderLock(segments::hasDirtyRolledSegment)) {
-        // A rolled segment keeps its file open until it is fsynced.
-        flushes.flush();
-      }
+      fsyncRolledSegments();
       if (!lifecycle.isUsable()
           || !log.config().hasFlushLimit()
           || bytesNotCoveredByRecoveryFiles() < RECOVERY_BYTES) {

@@ -111,6 +111,16 @@ public record JournalOptions(
     return Math.ceilDiv(usualFiles, 2);
   }
 
+  /**
+   * Returns how many files should be in use for this number of logs with unsynced records. Beyond
+   * twice the usual number of files, it grows with the square of the number of logs. With that many
+   * logs, the fsyncs burden a disk more than the longer replay does.
+   */
+  public long filesInUseFor(int unsyncedLogs) {
+    long files = Math.ceilDiv(unsyncedLogs, fsyncsPerFile);
+    return Math.max(files, files * files / (2L * usualFiles));
+  }
+
   public boolean isNone() {
     return maxFiles == 0;
   }

@@ -19,6 +19,13 @@ class JournalOptionsTest {
   }
 
   @Test
+  void theJournalGrowsFasterBeyondAThousandLogs() {
+    assertThat(defaults.filesInUseFor(256)).isEqualTo(4);
+    assertThat(defaults.filesInUseFor(1_000)).isEqualTo(16);
+    assertThat(defaults.filesInUseFor(2_000)).isEqualTo(64);
+  }
+
+  @Test
   void aSmallNodeHasSmallRounds() {
     assertThat(defaults.scaledToHeap(128L << 20).maxRoundBytes()).isEqualTo(1 << 20);
     assertThat(defaults.scaledToHeap(8L << 30).maxRoundBytes()).isEqualTo(4 << 20);
