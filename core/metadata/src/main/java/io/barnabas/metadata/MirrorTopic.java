@@ -195,6 +195,14 @@ public record MirrorTopic(
         mirror, name, sourceId, phase, promotion, stopped, marks, gaps, offsetChoice);
   }
 
+  /**
+   * Returns the offset at which the copied records of a promoted topic's partition end, or 0 if the
+   * copy did not have that partition.
+   */
+  public long copiedEnd(int partition) {
+    return partition < endOffsets.size() ? endOffsets.get(partition) : 0;
+  }
+
   public MirrorTopic promotedAt(List<Long> ends) {
     return new MirrorTopic(
         mirror, name, sourceId, Phase.PROMOTED, promotion, Map.of(), ends, gaps, offsetChoice);

@@ -214,7 +214,7 @@ final class ForcedOffsets {
   List<Note> notes() {
     List<Note> notes = new ArrayList<>(outcomes);
     Map<Uuid, MirrorTopic> topics = target.topics();
-    topics.values().removeIf(topic -> !topic.isReadOnly() && !topic.isForced());
+    topics.values().removeIf(topic -> !OffsetHistory.mayLackOutput(topic));
     long nowMs = target.node().world().clock().wallTimeMillis();
     history.checkpointsFromLastReached(topics.keySet()).stream()
         .findFirst()

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -54,7 +55,13 @@ final class OffsetCheckpoints {
     Map<Uuid, MirrorTopic> topics = target.topics();
     // A source without groups is spared the request for its end offsets.
     boolean hasGroups = !reading.groups().isEmpty() || history.hasGroups();
-    topics.values().removeIf(topic -> !topic.isReadOnly() || !hasGroups);
+    topics.values().removeIf(topic -> !OffsetHistory.mayLackOutput(topic) || !hasGroups);
+    // A promoted topic lacks nothing if the source still ends where the copy did, and has no open
+    // transaction, which the promotion would have aborted. The last stable offsets are read first,
+    // so that the end offsets cover the markers.
+    List<MirrorTopic> promoted = topics.values().stream().filter(it -> !it.isReadOnly()).toList();
+    Map<TopicPartition, Long> stable =
+        source.fetchEndOffsets(metadata, promoted, IsolationLevel.READ_COMMITTED);
     Map<TopicPartition, Long> all = source.fetchEndOffsets(metadata, topics.values());
     Map<Uuid, Optional<List<Long>>> ends = new HashMap<>();
     topics.forEach((id, topic) -> {
@@ -64,14 +71,21 @@ final class OffsetCheckpoints {
       if (there != null) {
         List<TopicPartition> ids =
             LeaderReports.partitionsOf(topic.name(), there.partitions().size());
-        ends.put(
-            id,
-            !ids.isEmpty() && all.keySet().containsAll(ids)
-                ? Optional.of(ids.stream().map(all::get).toList())
-                : Optional.empty());
+        if (ids.isEmpty() || !all.keySet().containsAll(ids)) {
+          ends.put(id, Optional.empty());
+        } else if (!wasPromotedAt(topic, ids, stable) || !wasPromotedAt(topic, ids, all)) {
+          ends.put(id, Optional.of(ids.stream().map(all::get).toList()));
+        }
       }
     });
     history.add(reading, ends);
+  }
+
+  private static boolean wasPromotedAt(
+      MirrorTopic topic, List<TopicPartition> ids, Map<TopicPartition, Long> offsets) {
+    return !topic.isReadOnly()
+        && ids.stream()
+            .allMatch(id -> offsets.getOrDefault(id, -1L) == topic.copiedEnd(id.partition()));
   }
 
   /**
@@ -82,6 +96,7 @@ final class OffsetCheckpoints {
     history.markReachedCheckpoints(target.topics(), (id, ends) -> progress(leaders, id, ends));
   }
 
+  /** Returns the progress of a topic's slowest partition. A promoted topic stays behind. */
   private static Progress progress(LeaderReports leaders, Uuid topicId, List<Long> ends) {
     return leaders.image().mirrors().topic(topicId).stream()
         .flatMap(topic ->

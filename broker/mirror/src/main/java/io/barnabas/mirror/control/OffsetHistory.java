@@ -119,6 +119,14 @@ final class OffsetHistory {
   }
 
   /**
+   * Returns whether checkpoints wait for a topic. Only a planned promotion ends that: after a
+   * forced one, an application at the source may still write output that the copy never gets.
+   */
+  static boolean mayLackOutput(MirrorTopic topic) {
+    return topic.isReadOnly() || topic.isForced();
+  }
+
+  /**
    * Adds the newest checkpoint, unless the heap has no space for it.
    *
    * @param endOffsets of the source's topics, read after the groups' offsets
@@ -198,7 +206,7 @@ final class OffsetHistory {
       for (Uuid id : List.copyOf(checkpoint.awaited().keySet())) {
         MirrorTopic topic = topics.get(id);
         Progress reached =
-            topic == null || !(topic.isReadOnly() || topic.isForced())
+            topic == null || !mayLackOutput(topic)
                 ? Progress.DECIDED
                 : Objects.requireNonNull(checkpoint.awaited().get(id))
                     .map(ends -> progress.apply(id, ends))

@@ -265,10 +265,9 @@ final class Promoter {
         target.topics().values().stream().filter(topic -> !topic.isReadOnly()).toList();
     Map<TopicPartition, Long> all = source.fetchEndOffsets(metadata, promoted);
     for (MirrorTopic topic : promoted) {
-      List<Long> copied = topic.endOffsets();
       for (TopicPartition id :
           LeaderReports.partitionsOf(topic.name(), partitionsAtSource(metadata, topic))) {
-        long end = id.partition() < copied.size() ? copied.get(id.partition()) : 0;
+        long end = topic.copiedEnd(id.partition());
         if (all.getOrDefault(id, end) > end) {
           notes.add(
               new Note(

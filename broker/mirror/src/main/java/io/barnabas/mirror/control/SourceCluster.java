@@ -127,15 +127,20 @@ final class SourceCluster {
    */
   Map<TopicPartition, Long> fetchEndOffsets(SourceMetadata metadata, Collection<MirrorTopic> topics)
       throws IOException {
+    return fetchEndOffsets(metadata, topics, IsolationLevel.READ_UNCOMMITTED);
+  }
+
+  /** Fetches the end offsets that a consumer with this isolation level sees at the source. */
+  Map<TopicPartition, Long> fetchEndOffsets(
+      SourceMetadata metadata, Collection<MirrorTopic> topics, IsolationLevel isolation)
+      throws IOException {
     List<TopicPartition> ids = new ArrayList<>();
     for (MirrorTopic topic : topics) {
       sourceTopicOf(metadata, topic)
           .ifPresent(there ->
               ids.addAll(LeaderReports.partitionsOf(topic.name(), there.partitions().size())));
     }
-    return client()
-        .offsets(
-            metadata, ids, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+    return client().offsets(metadata, ids, ListOffsetsRequest.LATEST_TIMESTAMP, isolation);
   }
 
   /**

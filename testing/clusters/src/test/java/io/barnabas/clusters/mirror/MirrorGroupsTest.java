@@ -112,6 +112,35 @@ class MirrorGroupsTest {
         });
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 2@0", "false, 4@0"})
+  void aTopicThatWasForcedEarlierMovesAGroupBackOnlyIfItLacksRecords(
+      boolean hasLateOutput, String expected) {
+    MirroredPair.run(
+        16,
+        1,
+        pair -> {
+          Uuid output = copyApplication(pair);
+          try (TestClient client = pair.source().client(pair.source().controller())) {
+            assertThat(Requests.produce(client, output, 0, -1, 10)).isEqualTo(Errors.NONE);
+            pair.passSeconds(12);
+            pair.direct(new MirrorRequest.Promote(MIRROR, List.of(OUTPUT), true));
+            pair.passSeconds(12);
+            if (hasLateOutput) {
+              assertThat(Requests.produce(client, output, 0, -1, 10)).isEqualTo(Errors.NONE);
+            }
+          }
+          pair.passSeconds(90);
+          List<Note> warnings = pair.notes(Kind.GROUP);
+          pair.commit(pair.source(), GROUP, 4, 0);
+          pair.awaitCommitted(GROUP, "4@0");
+          force(pair, TOPIC);
+
+          assertThat(pair.committed(GROUP)).isEqualTo(expected);
+          assertThat(warnings).hasSize(hasLateOutput ? 1 : 0);
+        });
+  }
+
   @Test
   void aGroupIsMovedBackInAPartitionThatHasStopped() {
     MirroredPair.run(
@@ -144,16 +173,22 @@ class MirrorGroupsTest {
         });
   }
 
-  @Test
-  void outputInATransactionThatThePromotionAbortsIsMissing() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void outputInATransactionThatThePromotionAbortsIsMissing(boolean isOutputForcedEarlier) {
     MirroredPair.run(
         3,
         1,
         pair -> {
           copyApplication(pair);
           TransactionalClient producer = new TransactionalClient(pair.source(), "billing");
-          producer.initialise();
+          producer.initialise(120_000);
           producer.write(OUTPUT, 0, "for c and d");
+          if (isOutputForcedEarlier) {
+            pair.passSeconds(3);
+            pair.direct(new MirrorRequest.Promote(MIRROR, List.of(OUTPUT), true));
+            pair.passSeconds(12);
+          }
           pair.commit(pair.source(), GROUP, 4, 0);
           pair.awaitCommitted(GROUP, "4@0");
           loseSource(pair);
