@@ -19,7 +19,9 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +97,23 @@ class ProducerExpiryTest {
               assertThat(known(log)).containsExactly(8L);
             }));
     assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  @Test
+  void frequentRetentionChecksSaveTheTimesOnceAMinute() {
+    Path times = FOLDER.resolve("producer-times");
+    Set<ByteBuffer> versions = new HashSet<>();
+    RunEnd end =
+        world.run(() ->
+            withLog(log -> {
+              for (int second = 0; second < 150; second++) {
+                log.append(idempotent(7, 0, second, 1), CLIENT);
+                sleep(world, 1);
+                versions.add(ByteBuffer.wrap(disk.content(times)));
+              }
+            }));
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+    assertThat(versions).hasSize(3);
   }
 
   /** As after a kill, or after an earlier release has written to the log. */

@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogProducers {
   private static final Logger LOG = LoggerFactory.getLogger(LogProducers.class);
+  private static final long MIN_SAVE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final LogContext log;
   private final LogSegments segments;
@@ -40,6 +43,9 @@ public final class LogProducers {
    * state, so that no reader sees records of a transaction that is missing here.
    */
   private volatile UnstableTransactions unstable = UnstableTransactions.NONE;
+
+  /** When a retention check last saved the last-seen times. Guarded by the maintenance lock. */
+  private OptionalLong timesSavedNanos = OptionalLong.empty();
 
   LogProducers(LogContext log, LogSegments segments, LogEpochs epochs, HeapBudget.Account heap) {
     this.log = log;
@@ -275,6 +281,19 @@ public final class LogProducers {
   ProducerTimes lastSeenTimes() {
     long end = segments.state().endOffset();
     return states.lastSeenTimes(end, epochs.epochBefore(end));
+  }
+
+  /**
+   * Calls {@link #saveLastSeenTimes} at most once a minute, so that frequent retention checks do
+   * not rewrite a file for each active log. The caller holds the maintenance lock.
+   */
+  void saveLastSeenTimesIfDue() throws IOException {
+    long nowNanos = log.directory.world().clock().nanoTime();
+    if (timesSavedNanos.isEmpty()
+        || nowNanos - timesSavedNanos.getAsLong() >= MIN_SAVE_INTERVAL_NANOS) {
+      timesSavedNanos = OptionalLong.of(nowNanos);
+      saveLastSeenTimes();
+    }
   }
 
   /**

@@ -90,7 +90,7 @@ public final class LogRetention implements RetentionLimits {
         flushes.flush();
       }
       if (lifecycle.isUsable()) {
-        producers.saveLastSeenTimes();
+        producers.saveLastSeenTimesIfDue();
       }
       return raiseStartUnderMaintenanceLock(rollsForUpload);
     } finally {
