@@ -133,6 +133,20 @@ class TieredPartitionTest {
   }
 
   @Test
+  void aShortRemoteReadLeavesRoomForFurtherPartitions() {
+    run(
+        4,
+        (node, topic) -> {
+          remote.respond();
+          FetchResponseData response =
+              node.fetch(Wire.fetch(topic, at(0, 0), at(1, 0), at(2, 0), at(3, 6)));
+          assertThat(response.responses().getFirst().partitions())
+              .hasSize(4)
+              .allSatisfy(partition -> assertThat(valuesOf(partition)).isNotEmpty());
+        });
+  }
+
+  @Test
   void aSearchByTimeWaitsWithoutItsThread() {
     run(
         1,

@@ -1,5 +1,6 @@
 package io.barnabas.records.fetch;
 
+import io.barnabas.log.segment.LogSlice;
 import io.barnabas.replica.FetchSpec;
 import io.barnabas.replica.FollowerFetch;
 import io.barnabas.replica.ReadLimit;
@@ -134,7 +135,7 @@ final class FetchReader {
         totalBytes += size;
         freeBytes = Math.max(0, freeBytes - size);
         ReplicaRead read = result.read(i);
-        if (read != null && read.records().isCut() && spec.maxBytes() < partition.maxBytes()) {
+        if (read != null && spec.maxBytes() < partition.maxBytes() && hasHitLimit(read.records())) {
           // The response is full. Looking for batches that fit into the rest could read the disk
           // for each further partition.
           freeBytes = 0;
@@ -153,6 +154,14 @@ final class FetchReader {
       result.close();
       throw e;
     }
+  }
+
+  /**
+   * Returns whether a read stopped at its byte limit. Batches from tiered storage do not show that,
+   * because they always count as cut short.
+   */
+  private static boolean hasHitLimit(LogSlice records) {
+    return records.isCut() && (records.sizeBytes() == 0 || records.hasLocalBatches());
   }
 
   /**
