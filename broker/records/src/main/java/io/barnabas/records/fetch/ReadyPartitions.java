@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -17,7 +17,7 @@ final class ReadyPartitions {
   static final int MAX_REPEATED_CHANGES = 1_000;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Set<FetchedPartition.Key> keys = new LinkedHashSet<>();
+  private final SequencedSet<FetchedPartition.Key> keys = new LinkedHashSet<>();
   private long changes;
 
   /** The changes since the last {@link #take} of partitions that were due for a read already. */
@@ -72,6 +72,19 @@ final class ReadyPartitions {
     lock.lock();
     try {
       keys.addAll(more);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Puts partitions at the end in the given order, even if they were added already. Otherwise busy
+   * partitions, which change during each read, would always come first and fill the response.
+   */
+  void moveToEnd(List<FetchedPartition.Key> ordered) {
+    lock.lock();
+    try {
+      ordered.forEach(keys::addLast);
     } finally {
       lock.unlock();
     }

@@ -42,7 +42,7 @@ final class SessionFetch implements FetchSource<FetchResult> {
       List<FetchedPartition> due = session.partitions(taken.keys());
       int others = session.partitionCount() - due.size();
       FetchResult result = reader.read(due, others, first, this::listenTo);
-      session.ready().add(partitionsToReadAgain(result));
+      session.ready().moveToEnd(partitionsToReadAgain(result));
       done = true;
       return result;
     } finally {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -40,19 +41,24 @@ class SessionFetchTest {
                   IntStream.range(0, PARTITIONS).mapToObj(i -> wanted(topic, i, 0)).toList();
               long nowMs = node.world.clock().nanoTime() / 1_000_000;
               FetchSession session = new FetchSession(1, true, nowMs, fetched);
-              FetchReader reader =
-                  FetchReader.forConsumer(
-                      node.replicas,
-                      new FetchAuthorization(
-                          () -> Access.UNLIMITED, () -> ClusterImage.empty(""), false),
-                      1 << 20,
-                      new FetchReader.Consumer(false, false, Set.of()));
-              SessionFetch fetch = new SessionFetch(reader, session, node.world.clock());
+              SessionFetch fetch = newFetch(node, session, () -> Access.UNLIMITED);
               assertThat(read(session, fetch)).as("all for the first time").hasSize(PARTITIONS);
               assertThat(read(session, fetch)).as("all are told now").hasSize(PARTITIONS);
               assertThat(read(session, fetch)).isEmpty();
               body.run(node, topic, session, fetch);
             }));
+  }
+
+  /** Creates a consumer's fetch of at most 1 MiB, which calls {@code access} during each read. */
+  private static SessionFetch newFetch(
+      DataNode node, FetchSession session, Supplier<Access> access) {
+    FetchReader reader =
+        FetchReader.forConsumer(
+            node.replicas,
+            new FetchAuthorization(access, () -> ClusterImage.empty(""), false),
+            1 << 20,
+            new FetchReader.Consumer(false, false, Set.of()));
+    return new SessionFetch(reader, session, node.world.clock());
   }
 
   private static FetchedPartition wanted(Uuid topic, int partition, long offset) {
@@ -101,6 +107,27 @@ class SessionFetchTest {
       node.world.threads().sleep(5 * SECOND_NANOS);
       assertThat(read(session, fetch)).as("all now and then").hasSize(PARTITIONS);
       assertThat(read(session, fetch)).isEmpty();
+    });
+  }
+
+  @Test
+  void partitionsThatChangeDuringEveryReadDoNotStarveAQuietOne() {
+    run((node, topic, session, _) -> {
+      for (int partition = 1; partition <= 3; partition++) {
+        node.append(topic, partition, "x".repeat(600_000));
+      }
+      SessionFetch fetch =
+          newFetch(
+              node,
+              session,
+              () -> {
+                session.ready().changed(FetchedPartition.Key.byId(topic, 1));
+                session.ready().changed(FetchedPartition.Key.byId(topic, 2));
+                return Access.UNLIMITED;
+              });
+      assertThat(read(session, fetch)).as("only the first one fits").containsExactly(1, 2, 3);
+      assertThat(read(session, fetch)).containsExactly(2, 3, 1);
+      assertThat(read(session, fetch)).containsExactly(3, 1, 2);
     });
   }
 
