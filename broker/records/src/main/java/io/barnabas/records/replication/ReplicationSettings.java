@@ -79,7 +79,7 @@ public final class ReplicationSettings {
           .doc(
               "How many bytes of one partition a follower fetches at once; a first batch may be"
                   + " longer. Where replication is streamed, a follower that catches up without a"
-                  + " throttle fetches eight times as much.");
+                  + " throttle fetches up to eight times as much.");
   static final Setting<Integer> FETCH_RESPONSE_BYTES =
       DECLARE
           .ofInt("replica.fetch.response.max.bytes", 10 << 20, between(0, 64 << 20))

@@ -99,11 +99,12 @@ final class StreamPolicy {
     if (findObstacle().isPresent()) {
       return new PeerFetch.Bounds(bounds.minBytes(), sharedBytes, bounds.partitionMaxBytes());
     }
-    long partitionBytes = 2L * StreamWindow.RESPONSES_PER_PARTITION * bounds.partitionMaxBytes();
+    int windowBytes = windowBytes();
+    int partBytes = StreamWindow.partBytes(windowBytes, bounds.partitionMaxBytes());
     return new PeerFetch.Bounds(
         bounds.minBytes(),
-        Math.max(sharedBytes, windowBytes()),
-        (int) Math.min(partitionBytes, Integer.MAX_VALUE));
+        Math.max(sharedBytes, windowBytes),
+        Math.max(bounds.partitionMaxBytes(), 2 * partBytes));
   }
 
   /** Returns the reason why there should be no stream now, if there is one. */

@@ -11,7 +11,7 @@ import java.util.Map;
  */
 public final class StreamWindow {
   /** The most that one partition may have in flight, as a multiple of its limit per response. */
-  public static final int RESPONSES_PER_PARTITION = 4;
+  private static final int RESPONSES_PER_PARTITION = 4;
 
   private record Sent(long response, StreamedPartition.Id id, int bytes) {}
 
@@ -30,6 +30,11 @@ public final class StreamWindow {
 
   /** Returns the most bytes in flight for a partition with this limit per response. */
   int partBytes(int partitionMaxBytes) {
+    return partBytes(windowBytes, partitionMaxBytes);
+  }
+
+  /** Returns the most bytes in flight for a partition in a window of this size. */
+  public static int partBytes(int windowBytes, int partitionMaxBytes) {
     return (int) Math.min(windowBytes / 2, (long) RESPONSES_PER_PARTITION * partitionMaxBytes);
   }
 
