@@ -23,4 +23,16 @@ public record FetchSpec(
     OptionalInt lastFetchedEpoch,
     ReadLimit limit,
     boolean leaderOnly,
-    long readerLogStartOffset) {}
+    long readerLogStartOffset) {
+  FetchSpec withMaxBytes(int bytes) {
+    return new FetchSpec(
+        fetchOffset,
+        bytes,
+        atLeastOneBatch,
+        currentLeaderEpoch,
+        lastFetchedEpoch,
+        limit,
+        leaderOnly,
+        readerLogStartOffset);
+  }
+}

@@ -35,6 +35,8 @@ record FollowerReads(
     ReplicaThrottle sending,
     RetentionHold retentionHold,
     Map<Integer, FollowerSubscription> subscriptions) {
+  private static final int MIN_BURST_BYTES = 1 << 20;
+
   /**
    * Reads records for a follower up to the log end offset, and records the follower's progress. The
    * result has no records while a replication throttle applies to the follower.
@@ -54,7 +56,7 @@ record FollowerReads(
       endSubscription(subscriptions.get(follower.broker()));
     }
     try {
-      ReplicaRead read = reads.readLocal(leader, spec);
+      ReplicaRead read = reads.readLocal(leader, limitBurst(leader, spec, follower));
       boolean held = isThrottled(leader, follower, read);
       if (follower.isFirstRead()
           && spec.currentLeaderEpoch().isPresent()
@@ -133,6 +135,21 @@ record FollowerReads(
       throw log.markRecordsMissing(
           divergesAt, itsHighWatermark, "ends below the high watermark of node " + follower);
     }
+  }
+
+  /**
+   * Limits a throttled follower's read to what its throttles allow in a second, but not below
+   * Kafka's default for a fetch. A throttle only delays the response after one that has exceeded
+   * it, so it would not slow down a partition that fits into one large response.
+   */
+  private FetchSpec limitBurst(Role.Leader leader, FetchSpec spec, FollowerFetch follower) {
+    if (spec.maxBytes() <= MIN_BURST_BYTES || leader.isr().contains(follower.broker())) {
+      return spec;
+    }
+    Optional<MoveThrottle> move = context.throttles().balancing().of(log.id(), follower.broker());
+    long burstBytes =
+        Math.min(sending.burstBytes(), move.map(MoveThrottle::burstBytes).orElse(Long.MAX_VALUE));
+    return spec.withMaxBytes(Math.clamp(burstBytes, MIN_BURST_BYTES, spec.maxBytes()));
   }
 
   /**

@@ -30,6 +30,16 @@ public final class MoveThrottle {
     bytesPerSecond = newBytesPerSecond;
   }
 
+  /** Returns a second's worth of the rate, or the allowance if producers have added more. */
+  public long burstBytes() {
+    lock.lock();
+    try {
+      return Math.max(bytesPerSecond, (long) allowedBytes);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /**
    * Whether a response of this size may be sent now. If so, its bytes are deducted from the
    * allowance.

@@ -29,6 +29,11 @@ public final class ReplicaThrottle {
     return applies && quota.isExceeded();
   }
 
+  /** Returns the bytes that this replica may copy in a second, which may be unlimited. */
+  public long burstBytes() {
+    return applies ? quota.bytesPerSecond() : Long.MAX_VALUE;
+  }
+
   public void record(long bytes) {
     if (applies) {
       quota.record(bytes);

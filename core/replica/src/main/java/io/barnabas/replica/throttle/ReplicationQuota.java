@@ -33,6 +33,10 @@ public final class ReplicationQuota {
     bytesPerSecond = newBytesPerSecond;
   }
 
+  long bytesPerSecond() {
+    return bytesPerSecond;
+  }
+
   public void record(long count) {
     lock.lock();
     try {
