@@ -107,6 +107,11 @@ record SchemasBackup(
     }
   }
 
+  static MemoryRecords batchOf(List<SimpleRecord> records) {
+    return MemoryRecords.withRecords(
+        Compression.gzip().build(), records.toArray(SimpleRecord[]::new));
+  }
+
   /** Joins a registry's many small batches, so that a restore takes few requests. */
   private static final class Batches {
     private final FieldWriter out;
@@ -153,9 +158,7 @@ record SchemasBackup(
       if (pending.isEmpty()) {
         return;
       }
-      MemoryRecords batch =
-          MemoryRecords.withRecords(
-              Compression.gzip().build(), pending.toArray(SimpleRecord[]::new));
+      MemoryRecords batch = batchOf(pending);
       writtenBytes += batch.sizeInBytes();
       if (writtenBytes > Backups.maxBytes() / 2) {
         throw new IOException(

@@ -7,12 +7,18 @@ import io.barnabas.metadata.settings.RestoredSchemas;
 import io.barnabas.tiering.state.TieringNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
  * The part of a {@link Restore} that brings {@code _schemas} back. A repetition may produce records
@@ -102,12 +108,49 @@ final class SchemasRestore {
     for (; producedBatches < batches.size(); producedBatches++) {
       ByteBuffer batch = ByteBuffer.wrap(batches.get(producedBatches).array().clone());
       try {
-        endOffset = target.produce(SchemasBackup.TOPIC, MemoryRecords.readableRecords(batch));
+        produceWithinLimits(MemoryRecords.readableRecords(batch));
       } catch (ApiException e) {
         return Optional.of(String.valueOf(e.getMessage()));
       }
     }
     skipIds();
     return Optional.empty();
+  }
+
+  /**
+   * Produces a batch, and adapts it if the topic's limits refuse it. The source accepted these
+   * records, but at another time and in smaller batches. A registry needs only their keys, their
+   * values and their order, so the timestamps can be dropped and the batch can be split.
+   */
+  private void produceWithinLimits(MemoryRecords batch) throws IOException {
+    try {
+      endOffset = target.produce(SchemasBackup.TOPIC, batch);
+    } catch (InvalidTimestampException e) {
+      if (batch.firstBatch().maxTimestamp() == RecordBatch.NO_TIMESTAMP) {
+        throw e;
+      }
+      produceWithinLimits(
+          SchemasBackup.batchOf(
+              recordsOf(batch).stream().map(SchemasRestore::withoutTimestamp).toList()));
+    } catch (RecordTooLargeException | RecordBatchTooLargeException e) {
+      List<SimpleRecord> records = recordsOf(batch);
+      if (records.size() == 1) {
+        throw e;
+      }
+      int half = records.size() / 2;
+      produceWithinLimits(SchemasBackup.batchOf(records.subList(0, half)));
+      produceWithinLimits(SchemasBackup.batchOf(records.subList(half, records.size())));
+    }
+  }
+
+  private static List<SimpleRecord> recordsOf(MemoryRecords batch) {
+    List<SimpleRecord> records = new ArrayList<>();
+    batch.records().forEach(record -> records.add(new SimpleRecord(record)));
+    return records;
+  }
+
+  private static SimpleRecord withoutTimestamp(SimpleRecord record) {
+    return new SimpleRecord(
+        RecordBatch.NO_TIMESTAMP, record.key(), record.value(), record.headers());
   }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -31,6 +32,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The schemas of a cluster that is restored from its bucket. */
 @Tag("slow")
@@ -272,6 +275,40 @@ class RestoredSchemasTest {
 
           assertThat(cluster.client().restore(source, false).refusal())
               .contains("A restore needs an empty cluster, and this one has the topic _schemas.");
+        });
+  }
+
+  /** The first limit refuses all records as too old, and the second one their joined batch. */
+  @ParameterizedTest
+  @CsvSource({"log.message.timestamp.before.max.ms, 1000", "message.max.bytes, 2500"})
+  void schemasComeBackIntoAClusterWhoseLimitsRefuseTheBackupsBatch(String setting, String limit) {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          old.create(List.of(1), Map.of());
+          old.client()
+              .create(SchemasProtection.TOPIC, List.of(1), Map.of("cleanup.policy", "compact"));
+          TopicPartition schemas = new TopicPartition(SchemasProtection.TOPIC, 0);
+          Random random = new Random(1);
+          for (int i = 0; i < 5; i++) {
+            byte[] incompressible = new byte[1_000];
+            random.nextBytes(incompressible);
+            var record = new SimpleRecord(1, ("key" + i).getBytes(UTF_8), incompressible);
+            MemoryRecords batch = MemoryRecords.withRecords(Compression.NONE, record);
+            old.awaitResult(
+                "a record is written",
+                () -> LeaderRequests.produce(old, old.client().raw(), schemas, batch));
+          }
+          old.sleep(3 * BACKUP_MS);
+          String source = Namespaces.of(old.nodes().newest()).orElseThrow();
+          destroy(old);
+          TieringCluster cluster = old.startOther(1, Map.of(setting, limit));
+
+          Outcome outcome = cluster.client().restore(source, true);
+
+          assertThat(outcome.notes()).isEmpty();
+          assertThat(cluster.logEnd(schemas)).hasValue(5);
         });
   }
 
