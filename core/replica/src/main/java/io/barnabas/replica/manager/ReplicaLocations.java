@@ -109,7 +109,9 @@ final class ReplicaLocations {
     try {
       LogDirectory home =
           directories.locateOrPlaceLog(
-              id, known.directoryOf(nodeId), mayCreateEmpty(known, isRegistered));
+              id,
+              known.directoryOf(nodeId),
+              mayCreateEmpty(known, isRegistered, /* mayHaveExisted= */ true));
       home.recordExpectedLog(id);
       missingBackups.noteNotFound(id, home);
       locations.put(id, home);
@@ -133,7 +135,7 @@ final class ReplicaLocations {
         _ ->
             directories.chooseDirectoryForNewLog(
                 known.directoryOf(nodeId),
-                mayCreateEmpty(known, isRegistered),
+                mayCreateEmpty(known, isRegistered, missing.contains(id)),
                 missing.contains(id)));
   }
 
@@ -157,12 +159,18 @@ final class ReplicaLocations {
    * partition is new, if no election relies on this replica, or if an operator has accepted its
    * loss. If its directory is gone, the metadata must already reflect that, because after the next
    * restart the empty log would be mistaken for the lost one.
+   *
+   * @param mayHaveExisted whether the replica was assigned to this node before the restart. Its
+   *     partition then does not count as new, even if it has never changed: the replica may have
+   *     moved to another data directory without the controller's knowledge
    */
-  private boolean mayCreateEmpty(PartitionImage known, boolean isRegistered) {
+  private boolean mayCreateEmpty(
+      PartitionImage known, boolean isRegistered, boolean mayHaveExisted) {
+    boolean isNew = known.partitionEpoch() == 0 && !mayHaveExisted;
     boolean isReliedOn =
         known.isInIsrOrElr(nodeId) && known.healthOf(nodeId) != ReplicaHealth.LOSS_ACCEPTED;
     return directories.isDirectoryGone(known.directoryOf(nodeId))
         ? isRegistered && !isReliedOn
-        : known.partitionEpoch() == 0 || !isReliedOn;
+        : isNew || !isReliedOn;
   }
 }

@@ -9,6 +9,7 @@ import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
@@ -254,6 +256,47 @@ class MovedReplicaTest {
         assertThat(Requests.fetchAll(client, topic, 0)).hasSize(2);
       }
     });
+  }
+
+  /** The metadata still names the old directory, because no controller was active. */
+  @Test
+  void aReplicaWhoseNewDirectoryFailsIsNotCreatedEmptyInItsOldOne() {
+    SimulatedCluster.run(
+        1,
+        NODES,
+        TWO,
+        cluster -> {
+          SimulatedDisk disk = cluster.world().machine(SimulatedCluster.machine(1)).disk();
+          Uuid topic;
+          try (TestClient client = cluster.client(1)) {
+            topic = Requests.createTopicOn(client, "t", List.of(1));
+            assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
+            cluster.crash(2);
+            cluster.crash(3);
+            assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
+            await(cluster, client, "/b");
+          }
+          // By then the old directory's checkpoints no longer name the replica.
+          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(70));
+          cluster.crash(1);
+          disk.failAlways(DiskOperation.RENAME, path -> path.startsWith("/b"));
+
+          cluster.startAll();
+          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(2));
+
+          assertThat(disk.exists(Path.of("/a/t-0"))).isFalse();
+          cluster.crash(1);
+          disk.heal();
+          cluster.begin(1).join();
+          cluster.await(
+              "it leads again",
+              SOON_MS,
+              () -> cluster.image(1).partition(topic, 0).orElseThrow().leader() == 1);
+          try (TestClient client = cluster.client(1)) {
+            await(cluster, client, "/b");
+            assertThat(Requests.fetchAll(client, topic, 0)).hasSize(1);
+          }
+        });
   }
 
   private static void awaitPlace(SimulatedWorld world, Node node, Uuid topic, Uuid directory) {
