@@ -146,7 +146,8 @@ class TruncatedLogTest {
       log.beginToFollow(3);
       assertThatThrownBy(() -> log.truncateTo(1, 2))
           .isInstanceOf(NotLeaderOrFollowerException.class);
-      var _ = log.markRecordsMissing(2, 3, "lacks a record");
+      assertThat(log.markRecordsMissing(2, 3, "is short").getCause())
+          .hasMessageContaining("is short: it lacks the acknowledged offsets 2 to 2");
       assertThatThrownBy(() -> log.truncateTo(1, 3)).isInstanceOf(KafkaStorageException.class);
       assertThat(log.view().logEndOffset()).isEqualTo(2);
     });

@@ -214,7 +214,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case DISK_FAILED -> "a log directory of " + broker + " failed or was missing";
       case DISK_RESPONDS -> "the disk of " + broker + " responds again";
       case DISK_FREED -> "a log directory of " + broker + " has free space again";
-      case REPLICA_CORRUPT -> "the replica on " + broker + " was corrupt or had a torn write";
+      case REPLICA_CORRUPT -> "the replica on " + broker + " was corrupt or lacked records";
       case REPLICA_RETURNED -> "the replica on " + broker + " came back";
       case PREFERRED_AUTOMATIC -> "the automatic leader rebalance elected the preferred leader";
       case PREFERRED_REQUESTED -> "a client requested a preferred leader election";

@@ -5,7 +5,6 @@ import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
-import io.barnabas.log.segment.LogCondition;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -146,9 +145,7 @@ public final class LogLifecycle {
    * belowOffset}. Returns the exception for the caller to throw.
    */
   public KafkaStorageException markRecordsMissing(EpochEnd end, long belowOffset, String what) {
-    return handleIoError(
-        new CorruptLogException(log.folder, 0, end.endOffset(), belowOffset - 1, what)
-            .withIntactPrefix(end, LogCondition.OUTDATED));
+    return handleIoError(new CorruptLogException(log.folder, end, belowOffset - 1, what));
   }
 
   private Optional<CorruptLogException> asCorruption(IOException cause) {

@@ -40,6 +40,24 @@ public final class CorruptLogException extends IOException {
     readableEnd = Optional.empty();
   }
 
+  /**
+   * Creates the exception for an intact log that lacks acknowledged records. They need not have
+   * been on its disk, because the replica may have been out of sync.
+   *
+   * @param what the evidence, as text that follows the folder's name in a sentence
+   */
+  public CorruptLogException(Path folder, EpochEnd end, long lastOffset, String what) {
+    super(
+        "%s %s: it lacks the acknowledged offsets %s to %s"
+            .formatted(folder, what, end.endOffset(), lastOffset));
+    file = folder;
+    position = 0;
+    firstOffset = end.endOffset();
+    this.lastOffset = lastOffset;
+    condition = LogCondition.OUTDATED;
+    readableEnd = Optional.of(end);
+  }
+
   private CorruptLogException(
       CorruptLogException same, LogCondition condition, Optional<EpochEnd> readableEnd) {
     super(same.getMessage());

@@ -212,8 +212,8 @@ class DecisionEventsTest {
             lines(
                 image("aaaa", "12 isr 12 led by 1"), new AssignReplicasToDirs(2, 1, List.of(lost))))
         .containsExactly(
-            "Shrinking ISR from 1,2 to 1, because the replica on broker 2 was corrupt or had a"
-                + " torn write");
+            "Shrinking ISR from 1,2 to 1, because the replica on broker 2 was corrupt or lacked"
+                + " records");
   }
 
   @Test

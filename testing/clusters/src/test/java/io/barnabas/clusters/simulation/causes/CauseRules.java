@@ -21,6 +21,7 @@ import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.Transition;
 import io.barnabas.reports.events.EventKind;
 import java.util.List;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Which causes an event may have, given the faults until then.
@@ -130,7 +131,8 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       case DISK_HUNG, DISK_RESPONDS -> faults.hit(node, SLOW_DISK, PAUSE);
       case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);
       case DISK_FAILED -> faults.hit(node, DISK_ERROR, FULL_DISK);
-      case REPLICA_CORRUPT -> faults.hit(node, POWER_LOSS, DISK_ERROR, Fault.DAMAGE);
+      case REPLICA_CORRUPT ->
+          faults.hit(node, POWER_LOSS, DISK_ERROR, Fault.DAMAGE) || mayHaveLostUnsynced(event);
       case OLD_FILES -> faults.hit(node, Fault.NEW_DISK);
       case UNREGISTERED -> faults.hit(node, Fault.REMOVAL);
       case UNCLEAN_REQUESTED -> faults.hit(OPERATOR, Fault.UNCLEAN_ELECTION);
@@ -186,6 +188,19 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
     return ((ClusterEvent.OfPartition) event)
         .transition().before().replicas().stream()
             .anyMatch(each -> faults.hit(each, CRASH, DISK_ERROR, FULL_DISK, Fault.DAMAGE));
+  }
+
+  /**
+   * Whether a replica of a topic without fsync has lost power. A replica that was out of sync can
+   * then be elected, and a follower can prove that it lacks committed records.
+   */
+  private boolean mayHaveLostUnsynced(ClusterEvent event) {
+    return event instanceof ClusterEvent.OfPartition each
+        && before
+            .configsOf(new ConfigResource(ConfigResource.Type.TOPIC, each.partition().topic()))
+            .containsKey("flush.messages")
+        && each.transition().before().replicas().stream()
+            .anyMatch(replica -> faults.hit(replica, POWER_LOSS));
   }
 
   private static int leader(ClusterEvent event) {
