@@ -8,6 +8,7 @@ import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
@@ -99,8 +100,17 @@ final class Absence {
             && image.topics().values().stream().allMatch(it -> staysRightly(image, it)));
   }
 
-  /** Whether each replica on the node lacks a leader or a target, or is reassigned by hand. */
+  /**
+   * Whether each replica on the node lacks a leader or a target, or is reassigned by hand. The
+   * leader of a tiered partition does not serve while its list of remote segments is offline.
+   */
   private boolean staysRightly(ClusterImage image, TopicImage topic) {
+    if (RemoteSegmentsTopic.generation(image, topic.id()).isPresent()
+        && image.topicByName(RemoteSegmentsTopic.NAME).stream()
+            .flatMap(lists -> lists.partitions().values().stream())
+            .anyMatch(list -> list.leader() == PartitionImage.NO_LEADER)) {
+      return true;
+    }
     return topic.partitions().entrySet().stream()
         .filter(it -> it.getValue().replicas().contains(node))
         .allMatch(it ->

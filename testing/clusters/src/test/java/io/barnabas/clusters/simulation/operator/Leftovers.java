@@ -20,6 +20,7 @@ import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -120,6 +121,9 @@ public final class Leftovers {
               found.add("%s: %s with %s".formatted(id, folder, disk.list(folder)));
             }
           }
+        } catch (NoSuchFileException e) {
+          // The node has deleted a folder meanwhile. This entry makes the caller search again.
+          found.add("%s: %s was being deleted".formatted(id, e.getFile()));
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
