@@ -207,6 +207,7 @@ class LauncherTest {
         .filteredOn(each -> each.contains("Direct"))
         .last()
         .isEqualTo("-XX:MaxDirectMemorySize=" + directMiB + "m");
+    assertThat(options.contains("-XX:MaxInlineLevel=6")).isEqualTo(collector.equals("Serial"));
   }
 
   @Test
