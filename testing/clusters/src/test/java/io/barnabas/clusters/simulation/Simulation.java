@@ -216,11 +216,15 @@ public final class Simulation extends ClusterRun {
             });
   }
 
-  /** Waits until some or all of the idle features have begun to work. */
+  /**
+   * Waits until some or all of the idle features have begun to work. Some seeds wait longer,
+   * because a copy of a node's files or a move by the balancer takes seconds.
+   */
   private void awaitFeatures(SeededRandom random) {
     int idle = meetings.idleCount();
     int left = idle == 0 ? 0 : random.nextInt(idle);
-    awaitBriefly(PATIENCE_MS, () -> meetings.idleCount() <= left);
+    int limitMs = choices.has("actions wait long", 25) ? 3 * PATIENCE_MS : PATIENCE_MS;
+    awaitBriefly(limitMs, () -> meetings.idleCount() <= left);
   }
 
   private void take(Action action, String step, int mostRequests) {
