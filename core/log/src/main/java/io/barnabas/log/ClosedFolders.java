@@ -10,6 +10,9 @@ import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -24,6 +27,9 @@ final class ClosedFolders {
   private final DirectoryServices directory;
   private final LogRecovery recovery;
   private final DirectoryFiles files;
+
+  /** The logs that have moved to another data directory, but still have checkpoint entries here. */
+  private final Set<TopicIdPartition> movedOut = ConcurrentHashMap.newKeySet();
 
   ClosedFolders(DirectoryServices directory, LogRecovery recovery) {
     this.directory = directory;
@@ -71,7 +77,31 @@ final class ClosedFolders {
     // partition.metadata, and a replay must not write these records there.
     directory.journal().invalidateEntries(gone, Long.MAX_VALUE, 0);
     directory.journal().close(gone);
-    removeFromCheckpoints(id);
+    if (!movedOut.contains(id)) {
+      removeFromCheckpoints(id);
+    }
+  }
+
+  /**
+   * Keeps the checkpoint entries of a log that has moved to another data directory, even if its
+   * folder is deleted. While the cluster metadata still names this directory, they are the only
+   * evidence that the log exists if the other directory fails.
+   */
+  void markMovedOut(TopicIdPartition id) {
+    movedOut.add(id);
+  }
+
+  /** Returns the logs whose checkpoint entries {@link #markMovedOut} still keeps. */
+  List<TopicIdPartition> movedOut() {
+    return List.copyOf(movedOut);
+  }
+
+  /** Removes the checkpoint entries that were kept for a log that has moved out, if any. */
+  void forgetMovedOut(TopicIdPartition id) throws IOException {
+    if (movedOut.contains(id) && !files.disk().exists(files.folders().folderOf(id))) {
+      removeFromCheckpoints(id);
+    }
+    movedOut.remove(id);
   }
 
   /**
@@ -94,6 +124,7 @@ final class ClosedFolders {
    * new log with the same name is created.
    */
   void removeFromCheckpoints(TopicIdPartition id) {
+    movedOut.remove(id);
     files.offsetCheckpoints().removeEntries(id);
     files.watermarks().removePartition(id.topicPartition());
     files.cleanerCheckpoint().removePartition(id.topicPartition());

@@ -49,6 +49,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -602,7 +603,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
       files.watermarks().put(id, known.highWatermark());
       services.scheduleCheckpoint();
     }
-    from.logs.folders().removeFromCheckpoints(id);
+    from.logs.folders().markMovedOut(id);
   }
 
   /**
@@ -664,6 +665,20 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   public void delete(TopicIdPartition id) throws IOException {
     logs.delete(id);
+  }
+
+  void deleteMovedOut(PartitionLog log) throws IOException {
+    logs.deleteMovedOut(log);
+  }
+
+  /**
+   * Removes the checkpoint entries of logs that have moved to another data directory. Until then, a
+   * restart that finds such a log nowhere reports it as lost, and does not create it empty.
+   *
+   * @param isKnown tests whether the cluster metadata names a log's new directory
+   */
+  public void forgetMovedLogs(Predicate<TopicIdPartition> isKnown) throws IOException {
+    logs.forgetMovedOut(isKnown);
   }
 
   /**

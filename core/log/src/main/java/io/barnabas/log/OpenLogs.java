@@ -29,6 +29,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -218,6 +219,7 @@ final class OpenLogs {
             throw new ForeignFilesException(
                 files.folders().folderOf(id) + " already exists, so the log cannot move there");
           }
+          folders.forgetMovedOut(id);
           PartitionLog open = logs.get(id);
           return open == null
               ? open(files.folders().futureFolderOf(id), id, config, Opening.STANDALONE, false)
@@ -409,6 +411,32 @@ final class OpenLogs {
       close(id);
       return deleteClosed(id, delayMs);
     });
+  }
+
+  /**
+   * Deletes a log whose copy in another data directory has replaced it, but not its checkpoints.
+   */
+  void deleteMovedOut(PartitionLog log) throws IOException {
+    if (!files.offsetCheckpoints().hasEntryById(log.id())) {
+      // The log is only seconds old.
+      CheckpointedLog offsets = log.parts().flushes();
+      files.offsetCheckpoints().put(log.id(), offsets.startOffset(), offsets.recoveryPoint());
+      directory.scheduleCheckpoint();
+    }
+    folders.markMovedOut(log.id());
+    delete(log.id());
+  }
+
+  /** Removes the checkpoint entries of those moved logs that match the predicate. */
+  void forgetMovedOut(Predicate<TopicIdPartition> which) throws IOException {
+    for (TopicIdPartition id : folders.movedOut()) {
+      if (which.test(id)) {
+        runUnderWriteLock(() -> {
+          folders.forgetMovedOut(id);
+          return id;
+        });
+      }
+    }
   }
 
   /**

@@ -204,6 +204,7 @@ final class DirectoryReconciler {
     opener.openAll(toOpen);
     node.missing().logNewlyMissing();
     resumeMoves();
+    node.locations().forgetReportedMoves(directory, wanted);
     diff.endPass(wanted);
     TaskStatus deletions = status(LogDeclarations.REPLICA_DELETIONS);
     return !node.strays().deleteUnneeded(directory, wanted, deletions) || diff.hasTopicsToRecheck();

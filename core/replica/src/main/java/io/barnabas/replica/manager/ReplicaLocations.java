@@ -10,12 +10,15 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.replica.link.DirectoryReporter;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps track of which data directory has each replica on this node. The disks are searched only
@@ -23,6 +26,8 @@ import org.apache.kafka.common.Uuid;
  * disk does not delay the replicas on other disks. Thread-safe.
  */
 final class ReplicaLocations {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLocations.class);
+
   private final int nodeId;
   private final LogDirectories directories;
   private final DirectoryReporter reporter;
@@ -109,9 +114,7 @@ final class ReplicaLocations {
     try {
       LogDirectory home =
           directories.locateOrPlaceLog(
-              id,
-              known.directoryOf(nodeId),
-              mayCreateEmpty(known, isRegistered, /* mayHaveExisted= */ true));
+              id, known.directoryOf(nodeId), mayCreateEmpty(known, isRegistered));
       home.recordExpectedLog(id);
       missingBackups.noteNotFound(id, home);
       locations.put(id, home);
@@ -135,8 +138,31 @@ final class ReplicaLocations {
         _ ->
             directories.chooseDirectoryForNewLog(
                 known.directoryOf(nodeId),
-                mayCreateEmpty(known, isRegistered, missing.contains(id)),
+                mayCreateEmpty(known, isRegistered),
                 missing.contains(id)));
+  }
+
+  /**
+   * Removes a data directory's checkpoint entries of the replicas that have moved out of it, if the
+   * image names their new directory or they are no longer on this node.
+   */
+  void forgetReportedMoves(LogDirectory source, ClusterImage image) {
+    try {
+      if (source.failure().isEmpty()) {
+        source.forgetMovedLogs(id -> !isElsewhereThanInMetadata(id, image));
+      }
+    } catch (IOException e) {
+      LOG.error("The checkpoints of replicas that have left {} stay", source.path(), e);
+    }
+  }
+
+  private boolean isElsewhereThanInMetadata(TopicIdPartition id, ClusterImage image) {
+    LogDirectory home = locations.get(id);
+    return home != null
+        && image
+            .partition(id.topicId(), id.partition())
+            .filter(known -> !known.directoryOf(nodeId).equals(directories.idOf(home)))
+            .isPresent();
   }
 
   boolean isIn(TopicIdPartition id, DataDirectory directory) {
@@ -159,18 +185,12 @@ final class ReplicaLocations {
    * partition is new, if no election relies on this replica, or if an operator has accepted its
    * loss. If its directory is gone, the metadata must already reflect that, because after the next
    * restart the empty log would be mistaken for the lost one.
-   *
-   * @param mayHaveExisted whether the replica was assigned to this node before the restart. Its
-   *     partition then does not count as new, even if it has never changed: the replica may have
-   *     moved to another data directory without the controller's knowledge
    */
-  private boolean mayCreateEmpty(
-      PartitionImage known, boolean isRegistered, boolean mayHaveExisted) {
-    boolean isNew = known.partitionEpoch() == 0 && !mayHaveExisted;
+  private boolean mayCreateEmpty(PartitionImage known, boolean isRegistered) {
     boolean isReliedOn =
         known.isInIsrOrElr(nodeId) && known.healthOf(nodeId) != ReplicaHealth.LOSS_ACCEPTED;
     return directories.isDirectoryGone(known.directoryOf(nodeId))
         ? isRegistered && !isReliedOn
-        : isNew || !isReliedOn;
+        : known.partitionEpoch() == 0 || !isReliedOn;
   }
 }

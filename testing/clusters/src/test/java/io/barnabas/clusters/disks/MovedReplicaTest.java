@@ -1,10 +1,12 @@
 package io.barnabas.clusters.disks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.world.simulated.DiskOperation;
@@ -258,36 +260,62 @@ class MovedReplicaTest {
     });
   }
 
-  /** The metadata still names the old directory, because no controller was active. */
+  /**
+   * Moves the only replica of a new topic to {@code /b} while no controller is active, so that the
+   * metadata still names {@code /a}. Then its node crashes.
+   */
+  private static Uuid moveUnreportedAndCrash(SimulatedCluster cluster) throws IOException {
+    Uuid topic;
+    try (TestClient client = cluster.client(1)) {
+      topic = Requests.createTopicOn(client, "t", List.of(1));
+      assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
+      cluster.crash(2);
+      cluster.crash(3);
+      assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
+      await(cluster, client, "/b");
+    }
+    // By then both directories have written their periodic checkpoints.
+    cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(70));
+    cluster.crash(1);
+    return topic;
+  }
+
+  private static void awaitReportedAsLost(SimulatedCluster cluster, Uuid topic) {
+    cluster.await(
+        "the controller knows that the replica is missing",
+        SOON_MS,
+        () -> {
+          PartitionImage partition = cluster.newest().partition(topic, 0).orElseThrow();
+          return partition.needsRepair(1) && partition.leader() == PartitionImage.NO_LEADER;
+        });
+    assertThat(diskOfNodeOne(cluster).exists(Path.of("/a/t-0"))).isFalse();
+  }
+
+  private static SimulatedDisk diskOfNodeOne(SimulatedCluster cluster) {
+    return cluster.world().machine(SimulatedCluster.machine(1)).disk();
+  }
+
   @Test
-  void aReplicaWhoseNewDirectoryFailsIsNotCreatedEmptyInItsOldOne() {
+  void aReplicaWhoseNewDirectoryFailsBeforeItIsReportedKeepsItsRecords() {
     SimulatedCluster.run(
         1,
         NODES,
         TWO,
         cluster -> {
-          SimulatedDisk disk = cluster.world().machine(SimulatedCluster.machine(1)).disk();
-          Uuid topic;
-          try (TestClient client = cluster.client(1)) {
-            topic = Requests.createTopicOn(client, "t", List.of(1));
-            assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
-            cluster.crash(2);
-            cluster.crash(3);
-            assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
-            await(cluster, client, "/b");
-          }
-          // By then the old directory's checkpoints no longer name the replica.
-          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(70));
-          cluster.crash(1);
-          disk.failAlways(DiskOperation.RENAME, path -> path.startsWith("/b"));
+          Uuid topic = moveUnreportedAndCrash(cluster);
+          diskOfNodeOne(cluster).failAlways(DiskOperation.RENAME, path -> path.startsWith("/b"));
 
           cluster.startAll();
-          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(2));
+          awaitReportedAsLost(cluster, topic);
 
-          assertThat(disk.exists(Path.of("/a/t-0"))).isFalse();
           cluster.crash(1);
-          disk.heal();
+          diskOfNodeOne(cluster).heal();
           cluster.begin(1).join();
+          // A directory that was away may have an older copy, so an operator must confirm it.
+          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          try (TestClient client = cluster.client(cluster.controller())) {
+            assertThat(Requests.electUncleanly(client, "t")).isEqualTo(Errors.NONE);
+          }
           cluster.await(
               "it leads again",
               SOON_MS,
@@ -297,6 +325,43 @@ class MovedReplicaTest {
             assertThat(Requests.fetchAll(client, topic, 0)).hasSize(1);
           }
         });
+  }
+
+  @Test
+  void aReplicaWhoseNewDirectoryIsRemovedBeforeItIsReportedDoesNotBeginEmpty() {
+    SimulatedCluster.run(
+        1,
+        NODES,
+        TWO,
+        cluster -> {
+          Uuid topic = moveUnreportedAndCrash(cluster);
+          cluster.change(1, "log.dirs", "/a,/c");
+
+          cluster.startAll();
+
+          awaitReportedAsLost(cluster, topic);
+        });
+  }
+
+  @Test
+  void theOldDirectoryForgetsAReplicaOnceTheMetadataNamesTheNewOne() {
+    standalone(world -> {
+      try (Node node = start(world);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        Uuid topic = Requests.createTopic(client, "t", 1, Map.of());
+        assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
+        awaitPlace(world, node, topic, node.image().broker(1).orElseThrow().directories().get(1));
+        world.threads().sleep(TimeUnit.SECONDS.toNanos(70));
+
+        assertThat(recoveryPoints(world, "/b")).contains(topic.toString());
+        assertThat(recoveryPoints(world, "/a")).doesNotContain(topic.toString());
+      }
+    });
+  }
+
+  private static String recoveryPoints(SimulatedWorld world, String directory) throws IOException {
+    return new String(
+        world.disk().content(Path.of(directory, "recovery-point-offset-checkpoint")), UTF_8);
   }
 
   private static void awaitPlace(SimulatedWorld world, Node node, Uuid topic, Uuid directory) {
