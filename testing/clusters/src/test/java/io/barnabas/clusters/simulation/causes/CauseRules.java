@@ -192,10 +192,12 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
 
   /**
    * Whether a replica of a topic without fsync has lost power. A replica that was out of sync can
-   * then be elected, and a follower can prove that it lacks committed records.
+   * then be elected as the only member of the ISR, and a follower can prove that it lacks committed
+   * records.
    */
   private boolean mayHaveLostUnsynced(ClusterEvent event) {
     return event instanceof ClusterEvent.OfPartition each
+        && each.transition().before().isr().equals(List.of(event.cause().node()))
         && before
             .configsOf(new ConfigResource(ConfigResource.Type.TOPIC, each.partition().topic()))
             .containsKey("flush.messages")
