@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The log refuses appends. The copy receives the remaining batches and is fsynced.
  *   <li>The copy's folder gets the partition's name. After a power failure at this point, both
  *       directories have the same records, and recovery picks one.
- *   <li>The log's old folder is deleted.
+ *   <li>The log's old folder is deleted. Its checkpoint entries stay until the cluster metadata
+ *       names the new directory.
  * </ol>
  *
  * <p>Only one thread at a time may use a move.
@@ -170,6 +171,7 @@ public final class LogMove {
   private static ByteBuffer read(PartitionLog log, long from, long upTo, int maxBytes)
       throws IOException {
     try (LogSlice slice = log.read(from, upTo, maxBytes, true)) {
+      log.prefetchAfter(slice, maxBytes);
       ByteBuffer batches = ByteBuffer.allocate(slice.sizeBytes());
       for (FileRegion region : slice.regions()) {
         region.file().read(batches.slice(batches.position(), region.length()), region.position());
@@ -252,7 +254,7 @@ public final class LogMove {
       }
     }
     try {
-      source.delete(id());
+      source.deleteMovedOut(log);
     } catch (IOException | RuntimeException e) {
       // The next restart sets the old files aside.
       LOG.warn(

@@ -96,6 +96,9 @@ final class BatchReader {
         }
         next = offer(read, next);
       }
+      if (!reads.isEmpty()) {
+        replica.log().prefetchAfter(reads.getLast().records(), READ_BYTES);
+      }
     } catch (RuntimeException e) {
       // Acquired records must reach their member. The next fetch meets the failure again.
       if (sizeBytes == 0 || !(e instanceof ApiException)) {

@@ -87,7 +87,7 @@ public final class ReplicationSettings {
           .doc(
               "How many bytes of all partitions a follower fetches at once from one leader, divided"
                   + " among its threads; a first batch may be longer. It also limits the window of"
-                  + " each stream.");
+                  + " each stream. Where records are streamed, each thread may fetch one window.");
   private static final Setting<Long> LEADER_RATE =
       DECLARE
           .ofLong("leader.replication.throttled.rate", Long.MAX_VALUE, atLeast(0))

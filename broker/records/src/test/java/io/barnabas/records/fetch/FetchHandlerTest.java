@@ -21,6 +21,7 @@ import io.barnabas.world.simulated.SimulationOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -97,6 +98,31 @@ class FetchHandlerTest {
           world.disk().heal();
         };
     assertThat(world.run(() -> RecordsNode.with(world, 0, body))).isEqualTo(RunEnd.FINISHED);
+  }
+
+  /** In the simulation, the positions that are multiples of 3 are never in the page cache. */
+  @Test
+  void aFetchOfOldRecordsPrefetchesThoseOfTheNextFetch() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    DataNode.Body body =
+        node -> {
+          Uuid id = node.topic("t", 1, Map.of());
+          int valueBytes = 1_000_000 - Wire.batch("x".repeat(1_000_000)).sizeInBytes() % 3;
+          for (int i = 0; i < 5; i++) {
+            node.append(id, 0, "x".repeat(valueBytes));
+          }
+          world.disk().slowDown(DelayRange.ofMicros(1_000, 1_000));
+          FetchPartition first = at(0, 0).setPartitionMaxBytes(1 << 20);
+          var _ = node.fetch(Wire.fetch(id, first).setMaxBytes(50 << 20));
+          long before = world.disk().reads();
+
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+
+          assertThat(world.disk().reads()).isGreaterThan(before);
+          world.disk().heal();
+        };
+    var limits = new FetchLimits(50 << 20, 0, "PLAINTEXT"::equals, true);
+    assertThat(world.run(() -> RecordsNode.with(world, limits, body))).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test

@@ -93,6 +93,7 @@ final class PartitionReader {
 
   private List<RecordBatch> readBatches(FetchSpec spec) throws IOException {
     try (ReplicaRead read = replica.read(spec)) {
+      replica.log().prefetchAfter(read.records(), spec.maxBytes());
       List<RecordBatch> batches = new ArrayList<>();
       for (RecordBatch batch : MemoryRecords.readableRecords(fill(read)).batches()) {
         batch.ensureValid();

@@ -36,9 +36,10 @@ public final class LogReads {
 
   /**
    * The maximum number of bytes for which a read checks the page cache. If the beginning of a long
-   * read is cached, the rest usually is too.
+   * read is cached, the rest usually is too. It covers the largest read of a follower with default
+   * settings.
    */
-  private static final int MAX_CACHE_CHECK_BYTES = 4 << 20;
+  private static final int MAX_CACHE_CHECK_BYTES = 8 << 20;
 
   /** A read with a lower byte limit is a lookup, after which nothing is prefetched. */
   private static final int MIN_READ_AHEAD_BYTES = 64 * 1024;
