@@ -11,7 +11,7 @@ import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,7 +29,10 @@ final class ClosedFolders {
   private final DirectoryFiles files;
 
   /** The logs that have moved to another data directory, but still have checkpoint entries here. */
-  private final Set<TopicIdPartition> movedOut = ConcurrentHashMap.newKeySet();
+  private final Map<TopicIdPartition, MovedOut> movedOut = new ConcurrentHashMap<>();
+
+  /** A log's offsets at the time when it left this data directory. */
+  private record MovedOut(long startOffset, long highWatermark) {}
 
   ClosedFolders(DirectoryServices directory, LogRecovery recovery) {
     this.directory = directory;
@@ -77,31 +80,42 @@ final class ClosedFolders {
     // partition.metadata, and a replay must not write these records there.
     directory.journal().invalidateEntries(gone, Long.MAX_VALUE, 0);
     directory.journal().close(gone);
-    if (!movedOut.contains(id)) {
-      removeFromCheckpoints(id);
-    }
+    removeFromCheckpoints(id);
   }
 
   /**
-   * Keeps the checkpoint entries of a log that has moved to another data directory, even if its
-   * folder is deleted. While the cluster metadata still names this directory, they are the only
-   * evidence that the log exists if the other directory fails.
+   * Announces that a log has moved to another data directory, so that {@link
+   * #removeFromCheckpoints} keeps its entry by topic ID and its high watermark. While the cluster
+   * metadata still names this directory, they are the only evidence of the log if the other
+   * directory is lost.
    */
-  void markMovedOut(TopicIdPartition id) {
-    movedOut.add(id);
+  void markMovedOut(TopicIdPartition id, long startOffset, long highWatermark) {
+    movedOut.put(id, new MovedOut(startOffset, highWatermark));
   }
 
-  /** Returns the logs whose checkpoint entries {@link #markMovedOut} still keeps. */
+  /** Returns the logs whose evidence {@link #markMovedOut} still keeps. */
   List<TopicIdPartition> movedOut() {
-    return List.copyOf(movedOut);
+    return List.copyOf(movedOut.keySet());
   }
 
-  /** Removes the checkpoint entries that were kept for a log that has moved out, if any. */
+  /**
+   * Removes the evidence of a log that has moved out. If a log of that name is here again, the
+   * entries are its own, and stay.
+   */
   void forgetMovedOut(TopicIdPartition id) throws IOException {
-    if (movedOut.contains(id) && !files.disk().exists(files.folders().folderOf(id))) {
+    boolean isHere =
+        files.disk().exists(files.folders().folderOf(id))
+            || files.disk().exists(files.folders().futureFolderOf(id));
+    if (movedOut.remove(id) != null && !isHere) {
       removeFromCheckpoints(id);
     }
-    movedOut.remove(id);
+  }
+
+  /** Removes the evidence of a log that has moved out, until its new future log is deleted. */
+  void suspendMovedOut(TopicIdPartition id) {
+    if (movedOut.containsKey(id)) {
+      removeAllEntries(id);
+    }
   }
 
   /**
@@ -124,7 +138,16 @@ final class ClosedFolders {
    * new log with the same name is created.
    */
   void removeFromCheckpoints(TopicIdPartition id) {
-    movedOut.remove(id);
+    removeAllEntries(id);
+    MovedOut kept = movedOut.get(id);
+    if (kept != null) {
+      files.offsetCheckpoints().putEntryById(id, kept.startOffset());
+      files.watermarks().put(id, kept.highWatermark());
+      directory.scheduleCheckpoint();
+    }
+  }
+
+  private void removeAllEntries(TopicIdPartition id) {
     files.offsetCheckpoints().removeEntries(id);
     files.watermarks().removePartition(id.topicPartition());
     files.cleanerCheckpoint().removePartition(id.topicPartition());

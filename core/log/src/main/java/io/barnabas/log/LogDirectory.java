@@ -596,14 +596,16 @@ public final class LogDirectory implements DataDirectory, Closeable {
         || from.disk.exists(from.files.folders().futureFolderOf(id))) {
       return;
     }
-    if (!files.offsetCheckpoints().hasEntryById(id)) {
-      CheckpointedOffsets known =
-          from.files.offsetCheckpoints().offsetsOf(id, from.files.watermarks().highWatermarkOf(id));
+    CheckpointedOffsets known =
+        from.files.offsetCheckpoints().offsetsOf(id, from.files.watermarks().highWatermarkOf(id));
+    if (!files.offsetCheckpoints().hasAllEntries(id)
+        && from.files.offsetCheckpoints().hasAllEntries(id)) {
       files.offsetCheckpoints().put(id, known.startOffset(), known.recoveryPoint());
       files.watermarks().put(id, known.highWatermark());
       services.scheduleCheckpoint();
     }
-    from.logs.folders().markMovedOut(id);
+    from.logs.folders().markMovedOut(id, known.startOffset(), known.highWatermark());
+    from.logs.folders().removeFromCheckpoints(id);
   }
 
   /**

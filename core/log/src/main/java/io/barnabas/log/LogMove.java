@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The log refuses appends. The copy receives the remaining batches and is fsynced.
  *   <li>The copy's folder gets the partition's name. After a power failure at this point, both
  *       directories have the same records, and recovery picks one.
- *   <li>The log's old folder is deleted. Its checkpoint entries stay until the cluster metadata
- *       names the new directory.
+ *   <li>The log's old folder is deleted. Its topic ID stays in the checkpoint until the cluster
+ *       metadata names the new directory.
  * </ol>
  *
  * <p>Only one thread at a time may use a move.

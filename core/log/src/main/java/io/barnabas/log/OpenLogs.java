@@ -219,8 +219,10 @@ final class OpenLogs {
             throw new ForeignFilesException(
                 files.folders().folderOf(id) + " already exists, so the log cannot move there");
           }
-          folders.forgetMovedOut(id);
           PartitionLog open = logs.get(id);
+          if (!files.disk().exists(files.folders().futureFolderOf(id))) {
+            folders.suspendMovedOut(id);
+          }
           return open == null
               ? open(files.folders().futureFolderOf(id), id, config, Opening.STANDALONE, false)
               : open;
@@ -413,17 +415,10 @@ final class OpenLogs {
     });
   }
 
-  /**
-   * Deletes a log whose copy in another data directory has replaced it, but not its checkpoints.
-   */
+  /** Deletes a log whose copy in another data directory has replaced it, but keeps evidence. */
   void deleteMovedOut(PartitionLog log) throws IOException {
-    if (!files.offsetCheckpoints().hasEntryById(log.id())) {
-      // The log is only seconds old.
-      CheckpointedLog offsets = log.parts().flushes();
-      files.offsetCheckpoints().put(log.id(), offsets.startOffset(), offsets.recoveryPoint());
-      directory.scheduleCheckpoint();
-    }
-    folders.markMovedOut(log.id());
+    long highWatermark = log.highWatermark().orElse(files.watermarks().highWatermarkOf(log.id()));
+    folders.markMovedOut(log.id(), log.view().logStartOffset(), highWatermark);
     delete(log.id());
   }
 

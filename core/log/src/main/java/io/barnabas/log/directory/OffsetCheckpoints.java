@@ -205,6 +205,26 @@ public final class OffsetCheckpoints {
   }
 
   /**
+   * Returns whether the checkpoints describe this log's files. A log that has moved to another data
+   * directory has at most an entry by topic ID.
+   */
+  public boolean hasAllEntries(TopicIdPartition id) {
+    return lock.locked(() ->
+        startsById.containsKey(keyById(id)) && recoveryPoints.containsKey(id.topicPartition()));
+  }
+
+  /** Sets only a log's entry by topic ID, so that its missing folder counts as a loss. */
+  public void putEntryById(TopicIdPartition id, long startOffset) {
+    lock.lock();
+    try {
+      startsById.put(keyById(id), startOffset);
+      outdated = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
    * Attributes an old checkpoint entry without a topic ID to this log. Call this only for a log
    * that existed before this startup, because a new log may have the name of a stray.
    */

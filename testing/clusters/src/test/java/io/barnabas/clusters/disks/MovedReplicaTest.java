@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.log.PartitionLog;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.Replica;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.world.simulated.DiskOperation;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -262,9 +265,9 @@ class MovedReplicaTest {
 
   /**
    * Moves the only replica of a new topic to {@code /b} while no controller is active, so that the
-   * metadata still names {@code /a}. Then its node crashes.
+   * metadata still names {@code /a}.
    */
-  private static Uuid moveUnreportedAndCrash(SimulatedCluster cluster) throws IOException {
+  private static Uuid moveUnreported(SimulatedCluster cluster) throws IOException {
     Uuid topic;
     try (TestClient client = cluster.client(1)) {
       topic = Requests.createTopicOn(client, "t", List.of(1));
@@ -274,10 +277,12 @@ class MovedReplicaTest {
       assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
       await(cluster, client, "/b");
     }
-    // By then both directories have written their periodic checkpoints.
+    return topic;
+  }
+
+  private static void crashAfterCheckpoints(SimulatedCluster cluster) {
     cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(70));
     cluster.crash(1);
-    return topic;
   }
 
   private static void awaitReportedAsLost(SimulatedCluster cluster, Uuid topic) {
@@ -302,7 +307,8 @@ class MovedReplicaTest {
         NODES,
         TWO,
         cluster -> {
-          Uuid topic = moveUnreportedAndCrash(cluster);
+          Uuid topic = moveUnreported(cluster);
+          crashAfterCheckpoints(cluster);
           diskOfNodeOne(cluster).failAlways(DiskOperation.RENAME, path -> path.startsWith("/b"));
 
           cluster.startAll();
@@ -334,13 +340,47 @@ class MovedReplicaTest {
         NODES,
         TWO,
         cluster -> {
-          Uuid topic = moveUnreportedAndCrash(cluster);
+          Uuid topic = moveUnreported(cluster);
+          crashAfterCheckpoints(cluster);
           cluster.change(1, "log.dirs", "/a,/c");
 
           cluster.startAll();
 
           awaitReportedAsLost(cluster, topic);
+          try (TestClient client = cluster.client(cluster.controller())) {
+            assertThat(Requests.electUncleanly(client, "t")).isEqualTo(Errors.NONE);
+          }
+          cluster.await("it serves again", SOON_MS, () -> log(cluster, topic).isPresent());
+          assertThat(log(cluster, topic).orElseThrow().view().logEndOffset())
+              .as("no offset is used twice")
+              .isEqualTo(1);
         });
+  }
+
+  @Test
+  void aFolderThatAnOperatorMovesBackKeepsTheStartOffsetOfItsLastDirectory() {
+    SimulatedCluster.run(
+        1,
+        NODES,
+        TWO,
+        cluster -> {
+          Uuid topic = moveUnreported(cluster);
+          log(cluster, topic).orElseThrow().raiseStartOffset(1);
+          crashAfterCheckpoints(cluster);
+          diskOfNodeOne(cluster).rename(Path.of("/b/t-0"), Path.of("/a/t-0"));
+
+          cluster.startAll();
+
+          cluster.await("it is open", SOON_MS, () -> log(cluster, topic).isPresent());
+          assertThat(log(cluster, topic).orElseThrow().view().logStartOffset()).isEqualTo(1);
+        });
+  }
+
+  private static Optional<PartitionLog> log(SimulatedCluster cluster, Uuid topic) {
+    return cluster.parts(1).replicas().all().stream()
+        .filter(replica -> replica.id().topicId().equals(topic))
+        .map(Replica::log)
+        .findFirst();
   }
 
   @Test
