@@ -64,8 +64,13 @@ class LogRepairTest {
   }
 
   private void write(Path path, String epochs, long highWatermark) throws IOException {
+    write(path, epochs, highWatermark, CONFIG);
+  }
+
+  private void write(Path path, String epochs, long highWatermark, LogConfig config)
+      throws IOException {
     try (LogDirectory directory = open(path)) {
-      PartitionLog log = directory.openOrCreate(ID, CONFIG);
+      PartitionLog log = directory.openOrCreate(ID, config);
       log.watchHighWatermark(() -> highWatermark);
       for (int offset = 0; offset < epochs.length(); offset++) {
         int epoch = epochs.charAt(offset) - '0';
@@ -147,11 +152,33 @@ class LogRepairTest {
         flip(OWN, offset, position);
         flipValue(OTHER, elsewhere);
         assertThat(repair()).as("offset %s", offset).isEqualTo(new Repaired(epochs, false, false));
-        for (Path directory : List.of(OWN, OTHER)) {
-          try (LogDirectory logs = open(directory)) {
-            logs.delete(ID);
-          }
+        deleteBothLogs();
+      }
+    });
+  }
+
+  private void deleteBothLogs() throws IOException {
+    for (Path directory : List.of(OWN, OTHER)) {
+      try (LogDirectory logs = open(directory)) {
+        logs.delete(ID);
+      }
+    }
+  }
+
+  /** Replicas roll their segments at different offsets. Here the other one has a single segment. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 3, 4, 7})
+  void aHoleThatSpansSegmentsIsFilledWithoutLoss(int fromOffset) {
+    String epochs = "11111111111111";
+    run(() -> {
+      for (int toOffset = fromOffset + 1; toOffset <= epochs.length(); toOffset++) {
+        write(OWN, epochs, epochs.length());
+        write(OTHER, epochs, epochs.length(), LogConfig.of(Map.of()));
+        for (int offset = fromOffset; offset < toOffset; offset++) {
+          flipValue(OWN, offset);
         }
+        assertThat(repair()).as("up to %s", toOffset).isEqualTo(new Repaired(epochs, false, false));
+        deleteBothLogs();
       }
     });
   }

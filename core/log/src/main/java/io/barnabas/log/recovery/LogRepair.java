@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -200,7 +201,8 @@ public final class LogRepair {
       while (from < end) {
         // The proof differs below and above the end of the certain epochs, so no request may span
         // that offset.
-        long to = from < known.epochsBelow() ? Math.min(end, known.epochsBelow()) : end;
+        long proofEnd = from < known.epochsBelow() ? Math.min(end, known.epochsBelow()) : end;
+        long to = Math.min(proofEnd, nextBaseOffset(from));
         Optional<ReadableBatches> found = source.find(new OffsetRange(from, to));
         if (found.isPresent() && !tryFillHole(source, found.get())) {
           if (from >= knownEndOffset && hole.epochAfter().isEmpty()) {
@@ -212,6 +214,15 @@ public final class LogRepair {
       }
     }
     return hasOthers;
+  }
+
+  /**
+   * Returns the base offset of the first segment that begins after an offset. Copied batches go
+   * into one segment, so they must end there: a load would truncate the rest as extra bytes.
+   */
+  private long nextBaseOffset(long offset) {
+    return Objects.requireNonNullElse(
+        survey.orElseThrow().baseOffsets().higher(offset), Long.MAX_VALUE);
   }
 
   private boolean tryFillHole(BatchSource source, ReadableBatches batches) throws IOException {
