@@ -57,7 +57,7 @@ public final class Features {
   private static final Set<String> OF_FOLLOWERS =
       Stream.concat(
               OF_MAIN.stream(),
-              Stream.of("racks", "late proposals", "elect a replica that is behind"))
+              Stream.of("racks", Streams.NAME, "late proposals", "elect a replica that is behind"))
           .collect(Collectors.toSet());
 
   static final List<Kind> ALL =
