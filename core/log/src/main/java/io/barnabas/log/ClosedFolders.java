@@ -111,13 +111,6 @@ final class ClosedFolders {
     }
   }
 
-  /** Removes the evidence of a log that has moved out, until its new future log is deleted. */
-  void suspendMovedOut(TopicIdPartition id) {
-    if (movedOut.containsKey(id)) {
-      removeAllEntries(id);
-    }
-  }
-
   /**
    * Renames a folder durably. Undoes the rename if too many files are open to fsync the data
    * directory.
@@ -147,7 +140,8 @@ final class ClosedFolders {
     }
   }
 
-  private void removeAllEntries(TopicIdPartition id) {
+  /** Removes a log from the checkpoints in memory, even if it has moved out. */
+  void removeAllEntries(TopicIdPartition id) {
     files.offsetCheckpoints().removeEntries(id);
     files.watermarks().removePartition(id.topicPartition());
     files.cleanerCheckpoint().removePartition(id.topicPartition());

@@ -669,6 +669,19 @@ public final class LogDirectory implements DataDirectory, Closeable {
     logs.delete(id);
   }
 
+  /** Returns whether this directory has the unfinished copy of a move. Reads the disk. */
+  public boolean hasFutureLog(TopicIdPartition id) throws IOException {
+    return logs.hasFutureLog(id);
+  }
+
+  /**
+   * Deletes the unfinished copy of a move, before the partition's own log is opened in this
+   * directory. Its checkpointed offsets stay, because they show how far the partition's log went.
+   */
+  public void deleteSupersededFutureLog(TopicIdPartition id) throws IOException {
+    logs.deleteSupersededFutureLog(id);
+  }
+
   void deleteMovedOut(PartitionLog log) throws IOException {
     logs.deleteMovedOut(log);
   }

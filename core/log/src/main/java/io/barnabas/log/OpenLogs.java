@@ -220,8 +220,9 @@ final class OpenLogs {
                 files.folders().folderOf(id) + " already exists, so the log cannot move there");
           }
           PartitionLog open = logs.get(id);
-          if (!files.disk().exists(files.folders().futureFolderOf(id))) {
-            folders.suspendMovedOut(id);
+          if (files.offsetCheckpoints().hasEntryById(id) && !hasFutureLog(id)) {
+            // The log is moving back, and its copy begins empty.
+            folders.removeAllEntries(id);
           }
           return open == null
               ? open(files.folders().futureFolderOf(id), id, config, Opening.STANDALONE, false)
@@ -248,6 +249,28 @@ final class OpenLogs {
       recovery.invalidateJournalEntries(id, files.folders().folderOf(id));
       folders.renameDurably(files.folders().futureFolderOf(id), files.folders().folderOf(id));
       return log;
+    });
+  }
+
+  boolean hasFutureLog(TopicIdPartition id) throws IOException {
+    return files.disk().exists(files.folders().futureFolderOf(id));
+  }
+
+  /**
+   * Deletes the future log of a partition whose own log belongs in this directory now. The two
+   * share their checkpoint entries, which stay.
+   */
+  void deleteSupersededFutureLog(TopicIdPartition id) throws IOException {
+    runUnderWriteLock(() -> {
+      Path folder = files.folders().futureFolderOf(id);
+      Path gone = folders.newDeletionPath(id);
+      if (files.disk().exists(folder)) {
+        // The partition's own log is not open yet, so an open log is the future log.
+        close(id);
+        folders.renameDurably(folder, gone);
+        directory.schedule(0, () -> files.folders().remove(gone));
+      }
+      return gone;
     });
   }
 

@@ -462,6 +462,11 @@ final class DirectoryReconciler {
       TopicIdPartition id, PartitionImage known, TopicConfig config) {
     try {
       openReplicaInThisDirectory(id).ifPresent(openReplicas::closeAndRemove);
+      if (directory.hasFutureLog(id)) {
+        // The replica was moving here, and has lost its old directory.
+        directory.deleteSupersededFutureLog(id);
+        node.moves().cancel(id);
+      }
       PartitionLog log;
       switch (node.recovery().open(directory, id, known, config.log())) {
         case ReplicaRecovery.Opened(PartitionLog opened) -> log = opened;

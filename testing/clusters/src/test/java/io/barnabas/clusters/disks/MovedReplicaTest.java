@@ -376,6 +376,38 @@ class MovedReplicaTest {
         });
   }
 
+  @Test
+  void aReplicaThatIsCopiedAgainIntoTheTargetOfItsMoveLeavesNoFutureLog() {
+    SimulatedCluster.run(
+        1,
+        NODES,
+        TWO,
+        cluster -> {
+          Uuid topic;
+          try (TestClient leader = cluster.client(2);
+              TestClient follower = cluster.client(1)) {
+            topic = Requests.createTopicOn(leader, "t", List.of(2, 1));
+            for (int i = 0; i < 20; i++) {
+              assertThat(Requests.produce(leader, topic, 0, -1, 200_000)).isEqualTo(Errors.NONE);
+            }
+            assertThat(limit(follower, "1000")).isEqualTo(Errors.NONE);
+            assertThat(move(follower, "t", 0, "/b")).isEqualTo(Errors.NONE);
+            assertThat(places(follower, "t")).isEqualTo(Map.of("/a", false, "/b", true));
+          }
+          cluster.stop(1);
+          cluster.change(1, "log.dirs", "/b");
+
+          cluster.begin(1).join();
+
+          cluster.await(
+              "it has all records again",
+              SOON_MS,
+              () -> log(cluster, topic).filter(it -> it.view().logEndOffset() == 20).isPresent());
+          assertThat(diskOfNodeOne(cluster).list(Path.of("/b")))
+              .noneMatch(name -> name.toString().endsWith("-future"));
+        });
+  }
+
   private static Optional<PartitionLog> log(SimulatedCluster cluster, Uuid topic) {
     return cluster.parts(1).replicas().all().stream()
         .filter(replica -> replica.id().topicId().equals(topic))
