@@ -58,7 +58,7 @@
     <zookeeper.version>3.10.0</zookeeper.version>
     <dropwizard.version>4.2.40</dropwizard.version>
     <jackson.version>2.23.1</jackson.version>
-    <aws.version>2.61.5</aws.version>
+    <aws.version>2.61.7</aws.version>
     <jose4j.version>0.9.7</jose4j.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.9</re2j.version>
@@ -67,7 +67,7 @@
     <wire.version>7.2.2</wire.version>
     <!-- Its version 3 needs Jackson 3, and Avro needs Jackson 2. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- The console's files name these two versions, too. -->
     <htm.version>3.1.1</htm.version>
@@ -644,6 +644,7 @@
 
   <build>
     <!-- Later versions of exec, flatten and Surefire need Maven 3.9, and Debian 12 has 3.8. -->
+    <!-- Later versions of the plugins surefire, exec, flatten and source need Maven 3.9, and Debian 12 has 3.8. -->
     <pluginManagement>
       <plugins>
         <plugin>

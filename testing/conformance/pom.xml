@@ -131,7 +131,7 @@
                 <artifactItem>
                   <groupId>org.apache.flink</groupId>
                   <artifactId>flink-sql-avro-confluent-registry</artifactId>
-                  <version>2.2.0</version>
+                  <version>2.3.0</version>
                   <outputDirectory>${project.build.directory}/flink</outputDirectory>
                 </artifactItem>
               </artifactItems>
