@@ -2,9 +2,11 @@ package io.barnabas.world.real;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -18,7 +20,7 @@ import java.util.concurrent.Semaphore;
 final class Carriers {
   private static final String PARALLELISM = "jdk.virtualThreadScheduler.parallelism";
 
-  private static final int MAX_PLATFORM_THREADS = 64;
+  static final int MAX_PLATFORM_THREADS = 64;
 
   interface FileCall<T> {
     T run() throws IOException;
@@ -26,12 +28,20 @@ final class Carriers {
 
   private final Semaphore carriers;
   private final Semaphore platformThreadPermits = new Semaphore(MAX_PLATFORM_THREADS);
-  private final Executor threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("barnabas-files").factory());
+  private final Executor threads;
+  private final Map<Object, Carriers> byDevice = new ConcurrentHashMap<>();
 
   /** Creates a limit that lets all but one of {@code count} carrier threads be in file calls. */
   Carriers(int count) {
-    carriers = new Semaphore(count - 1);
+    this(
+        new Semaphore(count - 1),
+        Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("barnabas-files").factory()));
+  }
+
+  private Carriers(Semaphore carriers, Executor threads) {
+    this.carriers = carriers;
+    this.threads = threads;
   }
 
   /** Creates the limit for the number of carrier threads that this JVM is configured with. */
@@ -49,6 +59,14 @@ final class Carriers {
       System.setProperty(
           PARALLELISM, Integer.toString(Runtime.getRuntime().availableProcessors() + 1));
     }
+  }
+
+  /**
+   * Returns the limit for the files of one device. It shares the carrier threads, but has its own
+   * {@link #MAX_PLATFORM_THREADS}, so that a hung disk does not hold up the calls for other disks.
+   */
+  Carriers forDevice(Object device) {
+    return byDevice.computeIfAbsent(device, _ -> new Carriers(carriers, threads));
   }
 
   <T> T run(FileCall<T> call) throws IOException {

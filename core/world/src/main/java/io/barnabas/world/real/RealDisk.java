@@ -69,10 +69,19 @@ final class RealDisk implements Disk {
       throws IOException {
     FileChannel channel = callDetectingFileLimits(path, () -> FileChannel.open(path, options));
     try {
-      return new RealDiskFile(path, channel, linked, carriers, slices);
+      return new RealDiskFile(path, channel, linked, carriersFor(path), slices);
     } catch (IOException e) {
       channel.close();
       throw e;
+    }
+  }
+
+  private Carriers carriersFor(Path openFile) throws IOException {
+    try {
+      return carriers.forDevice(device(openFile));
+    } catch (NoSuchFileException e) {
+      // The file was renamed or deleted after it had been opened, and stays usable.
+      return carriers;
     }
   }
 

@@ -75,6 +75,32 @@ class CarriersTest {
   }
 
   @Test
+  void aHungDeviceDoesNotHoldUpTheCallsForAnother() throws Exception {
+    Carriers carriers = new Carriers(1);
+    CountDownLatch begun = new CountDownLatch(Carriers.MAX_PLATFORM_THREADS);
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    Carriers.FileCall<Boolean> hanging =
+        () -> {
+          begun.countDown();
+          return released.join();
+        };
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      try {
+        for (int i = 0; i < 2 * Carriers.MAX_PLATFORM_THREADS; i++) {
+          var _ = threads.submit(() -> carriers.forDevice("hung").run(hanging));
+        }
+        begun.await();
+
+        assertThat(threads.submit(() -> carriers.forDevice("other").run(() -> "done")))
+            .succeedsWithin(1, TimeUnit.MINUTES)
+            .isEqualTo("done");
+      } finally {
+        released.complete(true);
+      }
+    }
+  }
+
+  @Test
   void theCallerGetsAFailureAsItWasThrown() {
     Carriers carriers = new Carriers(1);
     IOException failure = new NoSuchFileException("gone");
