@@ -21,7 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -201,6 +205,58 @@ class RemoteAccessTest {
       assertThat(session(node, used)).contains(SIGNED_IN);
       assertThat(session(node, idle)).doesNotContain(SIGNED_IN);
     });
+  }
+
+  /** A plug-in that accepts the passwords for which its directory has a file. */
+  public static final class PasswordFiles implements AuthenticateCallbackHandler {
+    private Path directory = Path.of("");
+
+    @Override
+    public void configure(
+        Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
+      directory = Path.of(String.valueOf(configs.get("passwords.directory")));
+    }
+
+    @Override
+    public void handle(Callback[] callbacks) throws IOException {
+      if (Files.exists(directory.resolve("outage"))) {
+        throw new IOException("The passwords cannot be read");
+      }
+      var asked = (PlainAuthenticateCallback) callbacks[1];
+      asked.authenticated(Files.exists(directory.resolve(new String(asked.password()))));
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void aSessionEndsWhenAPluginRefusesItsPasswordButOutlastsAnOutage(@TempDir Path passwords)
+      throws IOException {
+    Files.createFile(passwords.resolve("a"));
+    Files.createFile(passwords.resolve("b"));
+    Map<String, String> settings = new HashMap<>(SASL);
+    settings.put("console.plaintext.sign.in.enable", "true");
+    settings.put("passwords.directory", passwords.toString());
+    run(
+        settings,
+        "listener.name.plaintext.plain.sasl.server.callback.handler.class",
+        PasswordFiles.class.getName(),
+        node -> {
+          String cookie = cookie(signIn(node, "alice", "a"));
+          Files.createFile(passwords.resolve("outage"));
+          node.pass(31);
+          assertThat(statusOfEachKind(node, cookie)).containsOnly(429);
+          Files.delete(passwords.resolve("outage"));
+          node.pass(31);
+          assertThat(session(node, cookie)).contains(SIGNED_IN);
+
+          Files.delete(passwords.resolve("a"));
+          node.pass(31);
+          assertThat(statusOfEachKind(node, cookie)).containsOnly(401);
+          Files.createFile(passwords.resolve("a"));
+          assertThat(session(node, cookie)).doesNotContain(SIGNED_IN);
+        });
   }
 
   @Test

@@ -153,7 +153,7 @@ public final class AccessControl implements AutoCloseable {
       } else if (id.isPresent()) {
         boolean isUnattended = request.head().header(UNATTENDED_HEADER).isPresent();
         login = isUnattended ? sessions.find(id.get()) : sessions.findAndTouch(id.get());
-        if (login.isPresent() && !authenticator.get().isCurrent(login.get())) {
+        if (login.isPresent() && !authenticator.get().mayBeReused(login.get())) {
           login = authenticate(authenticator.get(), login.get().credentials());
           login.ifPresentOrElse(it -> sessions.renew(id.get(), it), () -> sessions.end(id.get()));
         }
@@ -229,8 +229,12 @@ public final class AccessControl implements AutoCloseable {
     private Optional<Login> authenticate(SaslLogins authenticator, Credentials credentials)
         throws IOException {
       List<Login> accepted = new ArrayList<>();
-      runOnSignInWorker(
-          () -> authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add));
+      try {
+        runOnSignInWorker(
+            () -> authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add));
+      } catch (SignInException e) {
+        throw refusal(e);
+      }
       return accepted.stream().findFirst();
     }
 

@@ -202,7 +202,7 @@ public record SaslLogins(
    * Returns whether a login is still valid: its stored SCRAM credential is unchanged and its
    * session has not expired.
    */
-  public boolean isCurrent(Login login) {
+  private boolean isCurrent(Login login) {
     return login.stored().equals(storedScramCredential(login.credentials(), login.mechanism()))
         && login.endNanos().stream().allMatch(endNanos -> endNanos - clock.nanoTime() > 0);
   }
