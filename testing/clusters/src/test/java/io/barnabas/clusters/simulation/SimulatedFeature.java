@@ -48,6 +48,9 @@ public interface SimulatedFeature {
     }
   }
 
+  /** The cluster runs, and has no topics yet. */
+  default void prepareCluster() {}
+
   /** The cluster runs and has the shared topics. No client and no fault has begun. */
   default void prepare() {}
 

@@ -134,6 +134,7 @@ public final class Simulation extends ClusterRun {
   @Override
   protected void runAll() {
     startNodes();
+    each("prepares the cluster", SimulatedFeature::prepareCluster);
     await("there are topics", this::restoreTopics);
     each("prepares", SimulatedFeature::prepare);
     each("starts", SimulatedFeature::start);

@@ -17,6 +17,7 @@ import static io.barnabas.clusters.simulation.causes.InjectedFaults.OPERATOR;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.Transition;
 import io.barnabas.reports.events.EventKind;
@@ -36,11 +37,18 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
         && wasInjected(event);
   }
 
-  private static boolean explains(ClusterEvent.OfPartition event) {
+  /** Earlier releases cannot read {@code LOGS_COMPARED}, so their levels store {@code RESTORE}. */
+  private Cause.Type typeOf(Cause cause) {
+    return cause.type() == Cause.Type.RESTORE && !ReleaseLevels.hasReplicaHealth(before)
+        ? Cause.Type.LOGS_COMPARED
+        : cause.type();
+  }
+
+  private boolean explains(ClusterEvent.OfPartition event) {
     Cause cause = event.cause();
     Transition.State was = event.transition().before();
     Transition.State now = event.transition().after();
-    if (cause.type() == Cause.Type.LOGS_COMPARED) {
+    if (typeOf(cause) == Cause.Type.LOGS_COMPARED) {
       return was.leader() < 0 && now.leader() >= 0;
     }
     return switch (event.kind()) {
@@ -105,7 +113,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
 
   private boolean wasInjected(ClusterEvent event) {
     int node = event.cause().node();
-    return switch (event.cause().type()) {
+    return switch (typeOf(event.cause())) {
       case FIRST_START ->
           event.kind() == EventKind.CONTROLLER_CHANGED || before.broker(node).isEmpty();
       // A node also stops when its disk fails.

@@ -12,6 +12,7 @@ import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.clusters.simulation.operator.Upgrade;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
@@ -168,10 +169,20 @@ public final class Damage implements SimulatedFeature {
         && new String(files.disk().content(file), UTF_8).contains(line);
   }
 
-  /** Above the checkpointed high watermark, nothing on the node shows that loss. */
+  /**
+   * Returns the offset from which batches stay intact. Above the checkpointed high watermark, a
+   * loss looks like a torn write, and only the controller's comparison of the logs reveals it. The
+   * previous level has no such comparison after a crash.
+   */
+  private long sparedFrom(ReplicaFiles files) throws IOException {
+    return run.has(Upgrade.NAME) ? files.checkpointed(HIGH_WATERMARKS) : Long.MAX_VALUE;
+  }
+
   private boolean shorten(ReplicaFiles files) throws IOException {
     long below =
-        run.plan().has(BELOW_CHECKPOINT, 50) ? files.checkpointed(HIGH_WATERMARKS) : Long.MAX_VALUE;
+        run.plan().has(BELOW_CHECKPOINT, 50)
+            ? files.checkpointed(HIGH_WATERMARKS)
+            : sparedFrom(files);
     List<FileBatch> batches =
         FileBatch.allOf(files).stream().filter(it -> it.baseOffset() < below).toList();
     if (batches.isEmpty() || !isCheckpointed(files)) {
@@ -188,8 +199,11 @@ public final class Damage implements SimulatedFeature {
   /** In one of the batches that recovery reads, and in every second case in the last. */
   private boolean flip(ReplicaFiles files, ToIntFunction<FileBatch> place) throws IOException {
     long recoveryPoint = files.checkpointed(RECOVERY_POINTS);
+    long below = sparedFrom(files);
     List<FileBatch> batches =
-        FileBatch.allOf(files).stream().filter(it -> it.baseOffset() >= recoveryPoint).toList();
+        FileBatch.allOf(files).stream()
+            .filter(it -> it.baseOffset() >= recoveryPoint && it.baseOffset() < below)
+            .toList();
     // The same bit in two batches that follow each other would look like a valid log.
     if (batches.isEmpty() || hasFlipped) {
       return false;

@@ -17,6 +17,7 @@ import io.barnabas.clusters.simulation.operator.NodeActions;
 import io.barnabas.clusters.simulation.operator.Rest;
 import io.barnabas.clusters.simulation.operator.TopicActions;
 import io.barnabas.clusters.simulation.operator.Trial;
+import io.barnabas.clusters.simulation.operator.Upgrade;
 import io.barnabas.clusters.simulation.queues.QueuesFeature;
 import io.barnabas.clusters.simulation.records.Compaction;
 import io.barnabas.clusters.simulation.records.LateProposals;
@@ -63,6 +64,7 @@ public final class Features {
   static final List<Kind> ALL =
       List.of(
           new Kind("trial", 8, Trial::new),
+          new Kind(Upgrade.NAME, 15, Upgrade::new),
           new Kind("one replica", 15, WeakTopic::withOneReplica, OF_FOLLOWERS),
           new Kind("no fsync", 10, WeakTopic::withoutFsync, OF_SAFE),
           // A source that loses records is a mirror's hardest case.
