@@ -14,6 +14,7 @@ import io.barnabas.harness.Broker;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Directories;
 import io.barnabas.harness.Launchers;
+import io.barnabas.harness.SeaweedFs;
 import io.barnabas.harness.faults.Disks;
 import io.barnabas.harness.faults.Site;
 import io.barnabas.harness.faults.StillShutDownException;
@@ -117,6 +118,14 @@ public final class Chaos implements Callable<Integer> {
   private boolean everything;
 
   @Option(
+      names = "--from",
+      paramLabel = "BUILD",
+      description =
+          "The commit or launcher of an earlier release, which creates the cluster. The cluster"
+              + " keeps that release's barnabas.version for the first half of the faults.")
+  private Optional<String> earlierRelease = Optional.empty();
+
+  @Option(
       names = {"-o", "--setting"},
       description = "A setting of every node, NAME=VALUE.")
   private Map<String, String> settings = new LinkedHashMap<>();
@@ -144,9 +153,10 @@ public final class Chaos implements Callable<Integer> {
     if (nodes() < REPLICAS || nodes() > 5 || seconds < 1 || rate() < 1) {
       throw new IllegalArgumentException("Three to five nodes, some seconds, some records");
     }
-    if ((secured || queues) && broker != Broker.BARNABAS) {
+    if ((secured || queues || earlierRelease.isPresent()) && broker != Broker.BARNABAS) {
       System.err.println(
-          "--secured, --queues and --everything work with Barnabas only. Leave out --broker.");
+          "--secured, --queues, --everything and --from work with Barnabas only. Leave out"
+              + " --broker.");
       return CommandLine.ExitCode.USAGE;
     }
     if (secured && everything) {
@@ -189,16 +199,34 @@ public final class Chaos implements Callable<Integer> {
             ? Optional.of(SecuredSetup.create(directory.resolve("keys"), site, nodes()))
             : Optional.empty();
     List<String> launcher = around.map(Surroundings::launcher).orElse(launcher());
+    List<String> firstLauncher = launcher;
+    if (earlierRelease.isPresent()) {
+      Path earlier = Launchers.of(earlierRelease.get(), locations.output().resolve("released"));
+      firstLauncher = List.of(earlier.toString());
+      firstLauncher = around.isPresent() ? SeaweedFs.withCredentials(firstLauncher) : firstLauncher;
+    }
     // A node cannot end while its disk hangs, so the disks are released first.
     try (ClusterProcess cluster =
             broker.startCluster(
-                launcher, directory, nodes(), id -> settings(id, setup, around), site::host);
+                firstLauncher, directory, nodes(), id -> settings(id, setup, around), site::host);
         Closeable _ = site::release) {
+      if (earlierRelease.isPresent()) {
+        upgrade(cluster, launcher);
+      }
       FaultRun run = new FaultRun(cluster, site, plan, setup);
       Outcome outcome = around.isPresent() ? run.runWithEverything(around.get()) : run.run();
       // Their files must not change while they are copied.
       around.ifPresent(Surroundings::close);
       return report(outcome, directory);
+    }
+  }
+
+  private static void upgrade(ClusterProcess cluster, List<String> launcher)
+      throws IOException, InterruptedException {
+    for (int id : cluster.ids()) {
+      cluster.node(id).stop();
+      cluster.relaunch(id, launcher);
+      cluster.node(id).awaitReady();
     }
   }
 
@@ -232,7 +260,8 @@ public final class Chaos implements Callable<Integer> {
         readers,
         rate(),
         transactions,
-        queues);
+        queues,
+        earlierRelease.isPresent());
   }
 
   private List<Fault> chosen() {

@@ -124,6 +124,9 @@ public final class FaultRun {
       long beginMs;
       try {
         everything.ifPresent(each -> each.start(clients));
+        if (plan.finalizesUpgrade()) {
+          clients.start(new Finalization(admin, work, WARM_UP_MS + plan.seconds() * 1_000L / 2));
+        }
         beginMs = strikeAndHeal(nemesis);
       } finally {
         clients.stop();

@@ -19,6 +19,7 @@ import java.util.List;
  * @param perSecond records of all writers together, at most
  * @param transactions whether the writers use transactions; needs at least two topics
  * @param queues whether a share group consumes all topics
+ * @param finalizesUpgrade whether {@code barnabas.version} is raised half-way through the faults
  */
 public record RunPlan(
     String broker,
@@ -33,4 +34,5 @@ public record RunPlan(
     int readers,
     int perSecond,
     boolean transactions,
-    boolean queues) {}
+    boolean queues,
+    boolean finalizesUpgrade) {}

@@ -37,7 +37,7 @@ public final class Summary {
     RunPlan plan = outcome.plan();
     return String.format(
         Locale.ROOT,
-        "%s, %s%s nodes, seed %s, %s s of faults%s",
+        "%s, %s%s nodes, seed %s, %s s of faults%s%s",
         plan.broker(),
         plan.nodes(),
         secured().isPresent() ? " secured" : "",
@@ -46,7 +46,8 @@ public final class Summary {
         outcome.features().isEmpty()
             ? (plan.transactions() ? ", with transactions" : "")
                 + (plan.queues() ? ", with queues" : "")
-            : ", with everything");
+            : ", with everything",
+        plan.finalizesUpgrade() ? ", finalizing an upgrade half-way" : "");
   }
 
   private Optional<SecuredRun> secured() {

@@ -44,6 +44,7 @@ class FaultRunTest {
             1,
             300,
             false,
+            false,
             false);
     try (Site site = Site.create(directory, 3, false, Optional.empty());
         ClusterProcess cluster =
