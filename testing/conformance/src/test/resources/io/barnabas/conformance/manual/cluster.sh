@@ -18,6 +18,7 @@ prints '^ready '
 run <<replication: min.insync.replicas=2>>
 await ./barnabas cluster status
 
+run <<replication: set replica.stream.mode=never>>
 mkfifo keyboard
 launch producer <<replication: ./barnabas produce payments --acks leader>>' <keyboard'
 producer=$last
@@ -34,6 +35,7 @@ shows 'Elected new leader 2 \(was 1\)'
 run <<replication: node-1.properties>>
 prints 'Truncated payments-0 to offset 6: 2 records'
 await ./barnabas cluster status
+run <<cluster: set replica.stream.mode=never...>>
 run <<symptoms: events --only>>
 shows 'Broker 1 is (un)?fenced'
 
