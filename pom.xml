@@ -643,7 +643,6 @@
   </profiles>
 
   <build>
-    <!-- Later versions of exec, flatten and Surefire need Maven 3.9, and Debian 12 has 3.8. -->
     <!-- Later versions of the plugins surefire, exec, flatten and source need Maven 3.9, and Debian 12 has 3.8. -->
     <pluginManagement>
       <plugins>
@@ -761,7 +760,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <!-- Later versions of this plugin, and of exec and flatten, need Maven 3.9. -->
         <version>3.6.1</version>
         <configuration>
           <!-- The simulated world needs the first two options; its package-info says why. -->

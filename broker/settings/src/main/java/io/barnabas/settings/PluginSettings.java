@@ -94,7 +94,9 @@ public record PluginSettings(List<NamedClass> classes) {
   public static final Setting<Optional<String>> PRINCIPAL_BUILDER =
       ofClass("principal.builder.class", DEFAULT_BUILDER)
           .per(Scope.LISTENER)
-          .doc("The plug-in that builds the principal of each authenticated client.");
+          .doc(
+              "The plug-in that builds the principal of each authenticated client. Only the node's"
+                  + " file can name a plug-in: a dynamic value must be the default.");
 
   public static final Setting<Optional<String>> SERVER_HANDLER =
       ofMechanism(

@@ -99,7 +99,7 @@ public final class UsersCommand extends CommandGroup {
         "Delete users, and expire the delegation tokens that they own or requested.",
         "The tokens are found only if you are a super user or have describe-tokens"
             + " on their owner.",
-        "Open connections stay until they must reauthenticate."
+        "A user's open connections are closed at their next request."
       })
   static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "USER", arity = "1..*", description = "The users' names.")

@@ -79,7 +79,7 @@ record ListenerSasl(
           .doc(
               HIGH,
               "How nodes authenticate at the controller listener, if it has SASL: PLAIN,"
-                  + " SCRAM-SHA-256, SCRAM-SHA-512 or GSSAPI.");
+                  + " SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI, or OAUTHBEARER with a login plug-in.");
   static final Setting<Long> MAX_SESSION_MS =
       DECLARE
           .ofLong("connections.max.reauth.ms", 0, atLeast(0))
