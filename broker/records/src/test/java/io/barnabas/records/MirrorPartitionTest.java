@@ -19,12 +19,14 @@ import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.replica.AppendTicket;
 import io.barnabas.replica.Replica;
+import io.barnabas.replica.remote.TieredRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +55,10 @@ class MirrorPartitionTest {
   }
 
   private static void run(Body body) {
+    run(Map.of("retention.ms", "1"), body);
+  }
+
+  private static void run(Map<String, String> topicSettings, Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(() ->
@@ -60,8 +66,8 @@ class MirrorPartitionTest {
                 world,
                 10,
                 node -> {
-                  Replica replica =
-                      node.replicas.require(node.topic("t", 1, Map.of("retention.ms", "1")), 0);
+                  node.replicas.useRemoteLog(new FakeRemoteLog());
+                  Replica replica = node.replicas.require(node.topic("t", 1, topicSettings), 0);
                   enter(node, replica, Phase.COPYING, COPYING);
                   body.run(node, replica);
                 }));
@@ -149,6 +155,23 @@ class MirrorPartitionTest {
       replica.mirror().raiseLogStart(2, COPYING);
       assertThat(replica.view().logStartOffset()).isEqualTo(2);
     });
+  }
+
+  /** The source needs that epoch to report that it has lost some of the copied records. */
+  @Test
+  void aLeaderWhoseRecordsAreAllTieredKnowsTheSourcesLastEpoch() {
+    run(
+        Map.of("remote.storage.enable", "true"),
+        (_, replica) -> {
+          TieredRange tiered = new TieredRange(0, 120, 3);
+          replica.tiering().applyRangeOrRestartLog(COPYING, tiered, Optional.empty());
+          assertThat(replica.mirror().lastSourceEpoch()).hasValue(3);
+
+          replica.mirror().skipToOffset(200, COPYING);
+          assertThat(replica.mirror().lastSourceEpoch()).as("after a gap").isEmpty();
+          copy(replica, 200, 5, Wire.batch("a"));
+          assertThat(replica.mirror().lastSourceEpoch()).hasValue(5);
+        });
   }
 
   @Test

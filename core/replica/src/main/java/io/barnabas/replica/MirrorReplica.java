@@ -12,6 +12,7 @@ import io.barnabas.log.producer.ActiveProducer;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.remote.TieredRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -62,9 +63,16 @@ public final class MirrorReplica {
     return leader;
   }
 
-  /** Returns the source cluster's leader epoch in the last copied batch, if the log has one. */
+  /**
+   * Returns the source cluster's leader epoch in the last copied batch, if the partition still has
+   * that batch. It may be only in tiered storage, and the local log then has no epoch.
+   */
   public OptionalInt lastSourceEpoch() {
     int epoch = log.latestEpoch().value();
+    TieredRange tiered = replica.tiering().range();
+    if (epoch < 0 && !tiered.isEmpty() && tiered.endOffset() == log.view().logEndOffset()) {
+      epoch = tiered.lastEpoch();
+    }
     return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
   }
 
@@ -87,7 +95,7 @@ public final class MirrorReplica {
     long end = view.logEndOffset();
     ByteBuffer batches =
         MirroredBatches.prepareForAppend(
-            fetched, end, log.latestEpoch().value(), LeaderEpoch.firstOfEra(leaderEpoch));
+            fetched, end, lastSourceEpoch().orElse(-1), LeaderEpoch.firstOfEra(leaderEpoch));
     AppendContext context = AppendContext.unflushed(leaderEpoch, Origin.FOLLOWER);
     int at = batches.position();
     boolean startsInsideBatch =
