@@ -6,6 +6,7 @@ import io.barnabas.clusters.simulation.History;
 import io.barnabas.clusters.simulation.History.Part;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.Operator;
+import io.barnabas.clusters.simulation.PartitionContent;
 import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
@@ -237,6 +238,7 @@ public final class TieringFeature implements SimulatedFeature {
         .forEach(topic -> resumeUploads(simulation.operator(), topic));
     List<TieredPartition> states = stored.states();
     states.forEach(this::giveUpGap);
+    states.forEach(this::readAgain);
     return states.size() == tiered().stream().mapToInt(it -> simulation.partitions(it).size()).sum()
         && states.stream()
             .allMatch(it ->
@@ -245,6 +247,18 @@ public final class TieringFeature implements SimulatedFeature {
                         .logEnd(new TopicPartition(it.topic(), it.partition()))
                         .equals(
                             OptionalLong.of(Math.max(it.tieredEndOffset(), it.logStartOffset()))));
+  }
+
+  /**
+   * A leader reports a failed read for five minutes, unless a read of that offset succeeds. The
+   * consumer that made it may have read the offset from another leader meanwhile.
+   */
+  private void readAgain(TieredPartition state) {
+    if (state.failure().isPresent()) {
+      var _ =
+          PartitionContent.read(
+              simulation, simulation.operator().client(), state.topic(), state.partition());
+    }
   }
 
   /**
