@@ -50,15 +50,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MirrorPartitionTest {
   private static final int COPYING = LeaderEpoch.firstOfNextEra(7);
 
+  private final FakeRemoteLog remote = new FakeRemoteLog();
+
   private interface Body {
     void run(DataNode node, Replica replica) throws Exception;
   }
 
-  private static void run(Body body) {
+  private void run(Body body) {
     run(Map.of("retention.ms", "1"), body);
   }
 
-  private static void run(Map<String, String> topicSettings, Body body) {
+  private void run(Map<String, String> topicSettings, Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(() ->
@@ -66,7 +68,7 @@ class MirrorPartitionTest {
                 world,
                 10,
                 node -> {
-                  node.replicas.useRemoteLog(new FakeRemoteLog());
+                  node.replicas.useRemoteLog(remote);
                   Replica replica = node.replicas.require(node.topic("t", 1, topicSettings), 0);
                   enter(node, replica, Phase.COPYING, COPYING);
                   body.run(node, replica);
@@ -171,6 +173,27 @@ class MirrorPartitionTest {
           assertThat(replica.mirror().lastSourceEpoch()).as("after a gap").isEmpty();
           copy(replica, 200, 5, Wire.batch("a"));
           assertThat(replica.mirror().lastSourceEpoch()).hasValue(5);
+        });
+  }
+
+  @Test
+  void theEndOfAnEpochIsFoundAmongTieredRecords() {
+    run(
+        Map.of("remote.storage.enable", "true", "local.retention.bytes", "0", "segment.ms", "1000"),
+        (node, replica) -> {
+          replica.tiering().applyRange(COPYING, TieredRange.NONE);
+          copy(replica, 0, 3, Wire.batch("a"));
+          copy(replica, 1, 5, Wire.batch("b"));
+          copy(replica, 2, 5, Wire.batch("c"));
+          node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
+          remote.upload(replica);
+          node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
+          assertThat(replica.log().view().logStartOffset()).isEqualTo(3);
+
+          assertThat(replica.mirror().findEndOfSourceEpoch(4)).as("during the download").isEmpty();
+          remote.respond();
+          assertThat(replica.mirror().findEndOfSourceEpoch(4)).hasValue(1);
+          assertThat(replica.mirror().findEndOfSourceEpoch(5)).hasValue(3);
         });
   }
 

@@ -9,6 +9,7 @@ import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.ActiveProducer;
+import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.replica.isr.Role;
@@ -74,6 +75,28 @@ public final class MirrorReplica {
       epoch = tiered.lastEpoch();
     }
     return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
+  }
+
+  /**
+   * Returns the offset after the last copied batch that has at most the given leader epoch of the
+   * source. It is empty while tiered batches are being downloaded, and the caller then repeats the
+   * call.
+   */
+  public OptionalLong findEndOfSourceEpoch(int epoch) {
+    LogView local = log.view();
+    long found = log.endOffsetForEpoch(epoch).endOffset();
+    long end = found < 0 ? local.logEndOffset() : found;
+    long start = replica.tiering().startOffset(local.logStartOffset());
+    if (end > local.logStartOffset() || start >= local.logStartOffset()) {
+      return OptionalLong.of(end);
+    }
+    try {
+      return replica.tiering().epochs().findEpochEnd(epoch, start, local.logStartOffset()).stream()
+          .mapToLong(EpochEnd::endOffset)
+          .findFirst();
+    } catch (IOException e) {
+      throw ReplicaErrors.storageFailure(log.id(), e);
+    }
   }
 
   /**

@@ -264,7 +264,7 @@ final class CopiedPartition {
       } else if (FetchResponse.isPreferredReplica(data)) {
         fail(asked, "The source's leader refers consumers without a rack to a follower");
       } else if (data.divergingEpoch().endOffset() >= 0) {
-        stop(MirrorStop.Reason.TRUNCATED, divergenceOffset(data.divergingEpoch()));
+        stopAtDivergence(asked, data.divergingEpoch());
       } else {
         return handleFetchedRecords(data);
       }
@@ -281,9 +281,13 @@ final class CopiedPartition {
     return Optional.empty();
   }
 
-  private long divergenceOffset(FetchResponseData.EpochEndOffset atSource) {
-    long here = replica.log().endOffsetForEpoch(atSource.epoch()).endOffset();
-    return Math.min(atSource.endOffset(), here < 0 ? logEnd() : here);
+  private void stopAtDivergence(FetchPosition asked, FetchResponseData.EpochEndOffset atSource) {
+    OptionalLong here = replica.mirror().findEndOfSourceEpoch(atSource.epoch());
+    if (here.isPresent()) {
+      stop(MirrorStop.Reason.TRUNCATED, Math.min(atSource.endOffset(), here.getAsLong()));
+    } else {
+      fail(asked, "The source truncated its log. Tiered storage is read to find the offset");
+    }
   }
 
   private Optional<AppendTicket> handleFetchedRecords(FetchResponseData.PartitionData data) {
