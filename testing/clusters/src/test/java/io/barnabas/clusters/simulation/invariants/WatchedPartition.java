@@ -114,10 +114,12 @@ final class WatchedPartition {
         && candidates.stream()
             .map(replicas::get)
             .filter(Objects::nonNull)
-            .anyMatch(each ->
-                each.loss != Loss.NONE
-                    && each.replica.stored().state().endOffset()
-                        < winner.replica.stored().state().endOffset());
+            .anyMatch(each -> each.loss != Loss.NONE && logEnd(each) < logEnd(winner));
+  }
+
+  /** Asks the log, because the files of a replica that has just opened are not read yet. */
+  private static long logEnd(Progress progress) {
+    return progress.replica.replica().log().view().logEndOffset();
   }
 
   void changed(WatchedReplica replica, WatchedReplica.Change change) {

@@ -235,6 +235,8 @@ final class CutOver {
               preview
                   .completeUntilMs()
                   .filter(_ -> !target.nodes().hasInjected(Fault.CLOCK_JUMP))
+                  // A jump of all clocks is recorded only at the source.
+                  .filter(_ -> !source.nodes().hasInjected(Fault.CLOCK_JUMP))
                   .map(partition::sourceEndAt)
                   .orElse(0L),
               preview.behind().stream()
