@@ -177,7 +177,7 @@ class MirrorPartitionTest {
   }
 
   @Test
-  void theEndOfAnEpochIsFoundAmongTieredRecords() {
+  void theKnownEndOfAnEpochIsNotAboveItsEndAmongTieredRecords() {
     run(
         Map.of("remote.storage.enable", "true", "local.retention.bytes", "0", "segment.ms", "1000"),
         (node, replica) -> {
@@ -190,10 +190,12 @@ class MirrorPartitionTest {
           node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
           assertThat(replica.log().view().logStartOffset()).isEqualTo(3);
 
-          assertThat(replica.mirror().findEndOfSourceEpoch(4)).as("during the download").isEmpty();
-          remote.respond();
-          assertThat(replica.mirror().findEndOfSourceEpoch(4)).hasValue(1);
-          assertThat(replica.mirror().findEndOfSourceEpoch(5)).hasValue(3);
+          assertThat(replica.mirror().knownEndOfSourceEpoch(4)).isZero();
+          assertThat(replica.mirror().knownEndOfSourceEpoch(5)).isEqualTo(3);
+          copy(replica, 3, 5, Wire.batch("d"));
+          copy(replica, 4, 7, Wire.batch("e"));
+          assertThat(replica.mirror().knownEndOfSourceEpoch(4)).isZero();
+          assertThat(replica.mirror().knownEndOfSourceEpoch(6)).isEqualTo(4);
         });
   }
 

@@ -28,8 +28,8 @@ public record MirrorStop(Reason reason, long offset, long sourceOffset) {
     String cause =
         switch (reason) {
           case TRUNCATED ->
-              ("The source truncated its log. This copy ends at %s, and differs from offset %s on,"
-                      + " or earlier if the source has deleted the records before that.")
+              ("The source truncated its log. This copy ends at %s, and may differ from offset %s"
+                      + " on, or earlier if the source has deleted the records before that.")
                   .formatted(offset, sourceOffset);
           case RECREATED -> "The topic was deleted and created again at the source.";
           case DELETED_BEFORE_COPIED ->

@@ -9,7 +9,6 @@ import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.ActiveProducer;
-import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.replica.isr.Role;
@@ -78,25 +77,24 @@ public final class MirrorReplica {
   }
 
   /**
-   * Returns the offset after the last copied batch that has at most the given leader epoch of the
-   * source. It is empty while tiered batches are being downloaded, and the caller then repeats the
-   * call.
+   * Returns an offset below which no copied batch has a later leader epoch of the source than the
+   * given one. That is the end of the epoch, unless the end may be among the tiered records, whose
+   * epochs the local log does not keep. Then it is the partition's log start offset.
    */
-  public OptionalLong findEndOfSourceEpoch(int epoch) {
-    LogView local = log.view();
-    long found = log.endOffsetForEpoch(epoch).endOffset();
-    long end = found < 0 ? local.logEndOffset() : found;
-    long start = replica.tiering().startOffset(local.logStartOffset());
-    if (end > local.logStartOffset() || start >= local.logStartOffset()) {
-      return OptionalLong.of(end);
+  public long knownEndOfSourceEpoch(int epoch) {
+    long logEnd = log.view().logEndOffset();
+    if (lastSourceEpoch().orElse(-1) <= epoch) {
+      return logEnd;
     }
-    try {
-      return replica.tiering().epochs().findEpochEnd(epoch, start, local.logStartOffset()).stream()
-          .mapToLong(EpochEnd::endOffset)
-          .findFirst();
-    } catch (IOException e) {
-      throw ReplicaErrors.storageFailure(log.id(), e);
+    // This is read first, because local retention may remove epochs at any time.
+    long end = log.endOffsetForEpoch(epoch).endOffset();
+    long localStart = log.view().logStartOffset();
+    int firstLocalEpoch = log.epochOf(localStart).value();
+    long start = replica.tiering().startOffset(localStart);
+    if (start < localStart && (firstLocalEpoch < 0 || firstLocalEpoch > epoch)) {
+      return start;
     }
+    return end < 0 ? logEnd : end;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.barnabas.log.PartitionLog;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.remote.TieredEpochs;
 import io.barnabas.replica.remote.TieredRange;
 import java.io.IOException;
 import java.util.Optional;
@@ -19,6 +20,7 @@ final class TieredReads {
   private final ReplicationState replication;
   private final ReplicaReads local;
   private final TieredReplica tiering;
+  private final TieredEpochs tieredEpochs;
 
   TieredReads(
       PartitionLog log, ReplicationState replication, ReplicaReads local, TieredReplica tiering) {
@@ -26,6 +28,7 @@ final class TieredReads {
     this.replication = replication;
     this.local = local;
     this.tiering = tiering;
+    tieredEpochs = new TieredEpochs(offset -> tiering.read(offset, 1, true));
   }
 
   /**
@@ -130,9 +133,8 @@ final class TieredReads {
       throws IOException {
     ReplicaRead bounds = local.offsetsOnly(spec, replication.highWatermark());
     Optional<EpochEnd> end =
-        tiering
-            .epochs()
-            .findEpochEnd(spec.lastFetchedEpoch().orElseThrow(), bounds.logStartOffset(), offset);
+        tieredEpochs.findEpochEnd(
+            spec.lastFetchedEpoch().orElseThrow(), bounds.logStartOffset(), offset);
     local.checkRoleUnchanged(role);
     return end.isPresent() ? bounds.withRecords(LogSlice.EMPTY, end) : pendingResult(spec);
   }

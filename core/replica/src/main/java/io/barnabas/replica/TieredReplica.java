@@ -13,7 +13,6 @@ import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.remote.RemotePrefix;
 import io.barnabas.replica.remote.RemoteReader;
 import io.barnabas.replica.remote.TieredEnd;
-import io.barnabas.replica.remote.TieredEpochs;
 import io.barnabas.replica.remote.TieredLeadership;
 import io.barnabas.replica.remote.TieredRange;
 import io.barnabas.world.FileRegion;
@@ -43,7 +42,6 @@ public final class TieredReplica implements RemotePrefix {
   private final ReplicationState replication;
   private final Supplier<Optional<RemoteLog>> remote;
   private final Runnable arrived;
-  private final TieredEpochs epochs = new TieredEpochs(offset -> read(offset, 1, true));
   private volatile boolean isRaisingStart;
 
   TieredReplica(
@@ -317,10 +315,6 @@ public final class TieredReplica implements RemotePrefix {
             LOG.debug("The log start of {} is raised later", log.id(), failure);
           }
         });
-  }
-
-  TieredEpochs epochs() {
-    return epochs;
   }
 
   /**

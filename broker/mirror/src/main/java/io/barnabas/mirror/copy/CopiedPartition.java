@@ -264,7 +264,7 @@ final class CopiedPartition {
       } else if (FetchResponse.isPreferredReplica(data)) {
         fail(asked, "The source's leader refers consumers without a rack to a follower");
       } else if (data.divergingEpoch().endOffset() >= 0) {
-        stopAtDivergence(asked, data.divergingEpoch());
+        stop(MirrorStop.Reason.TRUNCATED, divergenceOffset(data.divergingEpoch()));
       } else {
         return handleFetchedRecords(data);
       }
@@ -281,13 +281,8 @@ final class CopiedPartition {
     return Optional.empty();
   }
 
-  private void stopAtDivergence(FetchPosition asked, FetchResponseData.EpochEndOffset atSource) {
-    OptionalLong here = replica.mirror().findEndOfSourceEpoch(atSource.epoch());
-    if (here.isPresent()) {
-      stop(MirrorStop.Reason.TRUNCATED, Math.min(atSource.endOffset(), here.getAsLong()));
-    } else {
-      fail(asked, "The source truncated its log. Tiered storage is read to find the offset");
-    }
+  private long divergenceOffset(FetchResponseData.EpochEndOffset atSource) {
+    return Math.min(atSource.endOffset(), replica.mirror().knownEndOfSourceEpoch(atSource.epoch()));
   }
 
   private Optional<AppendTicket> handleFetchedRecords(FetchResponseData.PartitionData data) {
