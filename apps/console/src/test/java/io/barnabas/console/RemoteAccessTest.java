@@ -246,12 +246,11 @@ class RemoteAccessTest {
           String cookie = cookie(signIn(node, "alice", "a"));
           Files.createFile(passwords.resolve("outage"));
           node.pass(31);
-          assertThat(statusOfEachKind(node, cookie)).containsOnly(429);
-          Files.delete(passwords.resolve("outage"));
-          node.pass(31);
-          assertThat(session(node, cookie)).contains(SIGNED_IN);
+          assertThat(session(node, cookie)).contains(SIGNED_IN, "\"state\":true");
 
+          Files.delete(passwords.resolve("outage"));
           Files.delete(passwords.resolve("a"));
+          assertThat(session(node, cookie)).as("before the next check").contains(SIGNED_IN);
           node.pass(31);
           assertThat(statusOfEachKind(node, cookie)).containsOnly(401);
           Files.createFile(passwords.resolve("a"));

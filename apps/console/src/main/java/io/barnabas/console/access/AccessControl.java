@@ -21,12 +21,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Signs users in and out, and admits requests. It only decides whether a request gets Kafka
  * clients. The cluster's ACLs then decide what these may do. Thread-safe.
  */
 public final class AccessControl implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+
   /**
    * The request header with which an idle browser page marks its polls, so that they do not extend
    * the session.
@@ -153,10 +157,32 @@ public final class AccessControl implements AutoCloseable {
       } else if (id.isPresent()) {
         boolean isUnattended = request.head().header(UNATTENDED_HEADER).isPresent();
         login = isUnattended ? sessions.find(id.get()) : sessions.findAndTouch(id.get());
-        if (login.isPresent() && !authenticator.get().mayBeReused(login.get())) {
-          login = authenticate(authenticator.get(), login.get().credentials());
-          login.ifPresentOrElse(it -> sessions.renew(id.get(), it), () -> sessions.end(id.get()));
+        if (login.isPresent() && !authenticator.get().isCurrent(login.get())) {
+          renewOrEnd(authenticator.get(), id.get(), login.get());
+        } else if (login.isPresent() && !authenticator.get().mayBeReused(login.get())) {
+          askPluginAgain(authenticator.get(), id.get(), login.get());
         }
+      }
+    }
+
+    private void renewOrEnd(SaslLogins authenticator, String sessionId, Login known)
+        throws IOException {
+      login = authenticate(authenticator, known.credentials());
+      login.ifPresentOrElse(it -> sessions.renew(sessionId, it), () -> sessions.end(sessionId));
+    }
+
+    /**
+     * Ends the session if the plug-in that accepted its user now refuses. Without an answer the
+     * session goes on until the next check, as an authenticated Kafka connection does.
+     */
+    private void askPluginAgain(SaslLogins authenticator, String sessionId, Login known)
+        throws IOException {
+      // The page's other requests must not ask too, or a slow plug-in would occupy all workers.
+      sessions.renew(sessionId, authenticator.postponeRecheck(known));
+      try {
+        renewOrEnd(authenticator, sessionId, known);
+      } catch (ApiException e) {
+        LOG.debug("A console session could not be checked again: {}", e.getMessage());
       }
     }
 

@@ -198,11 +198,24 @@ public record SaslLogins(
         && login.recheckNanos().stream().allMatch(nanos -> nanos - clock.nanoTime() > 0);
   }
 
+  /** Returns the same login, for which the plug-in is asked again only after a further interval. */
+  public Login postponeRecheck(Login login) {
+    return new Login(
+        login.user(),
+        login.credentials(),
+        login.listener(),
+        login.mechanism(),
+        login.stored(),
+        login.endNanos(),
+        login.built(),
+        OptionalLong.of(clock.nanoTime() + PLUGIN_RECHECK_NANOS));
+  }
+
   /**
    * Returns whether a login is still valid: its stored SCRAM credential is unchanged and its
    * session has not expired.
    */
-  private boolean isCurrent(Login login) {
+  public boolean isCurrent(Login login) {
     return login.stored().equals(storedScramCredential(login.credentials(), login.mechanism()))
         && login.endNanos().stream().allMatch(endNanos -> endNanos - clock.nanoTime() > 0);
   }
