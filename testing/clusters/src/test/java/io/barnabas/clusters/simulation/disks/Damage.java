@@ -13,6 +13,7 @@ import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.clusters.simulation.operator.Upgrade;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
@@ -62,11 +63,13 @@ public final class Damage implements SimulatedFeature {
   private OptionalInt victim = OptionalInt.empty();
   private int done;
   private boolean hasFlipped;
+  private boolean mayBeAtPreviousLevel;
 
   public Damage(Simulation run) {
     this.run = run;
     nodes = run.nodes();
     scattered = new ScatteredFlips(run);
+    mayBeAtPreviousLevel = run.has(Upgrade.NAME);
     isScattered = run.plan().has(ON_SEVERAL_NODES, 40);
     if (!isScattered) {
       // Only another replica reveals that a disk has lost its newest records, and any fault may
@@ -107,6 +110,7 @@ public final class Damage implements SimulatedFeature {
     int node = victim.getAsInt();
     run.awaitBriefly(
         600, () -> ReplicaFiles.of(nodes, node, partition).checkpointed(HIGH_WATERMARKS) > 0);
+    mayBeAtPreviousLevel &= !ReleaseLevels.hasReplicaHealth(nodes.newest());
     int before = done;
     nodes.changeFilesAtNextStart(
         node,
@@ -175,7 +179,7 @@ public final class Damage implements SimulatedFeature {
    * previous level has no such comparison after a crash.
    */
   private long sparedFrom(ReplicaFiles files) throws IOException {
-    return run.has(Upgrade.NAME) ? files.checkpointed(HIGH_WATERMARKS) : Long.MAX_VALUE;
+    return mayBeAtPreviousLevel ? files.checkpointed(HIGH_WATERMARKS) : Long.MAX_VALUE;
   }
 
   private boolean shorten(ReplicaFiles files) throws IOException {

@@ -32,6 +32,7 @@ final class CutOver {
   private static final Duration LIMIT = Duration.ofMillis(ClusterRun.RECOVERY_MS);
 
   private final Simulation source;
+  private final long firstWallClockOffsetMs;
   private final MirrorTarget target;
   private final Copies copies;
   private final MovedGroup group;
@@ -44,6 +45,7 @@ final class CutOver {
 
   CutOver(Simulation source, MirrorTarget target, Copies copies, MovedGroup group) {
     this.source = source;
+    firstWallClockOffsetMs = wallClockOffsetMs();
     this.target = target;
     this.copies = copies;
     this.group = group;
@@ -222,6 +224,15 @@ final class CutOver {
     source.count(isForced ? "forced promotions" : "planned promotions", 1);
   }
 
+  /** Such a jump is not recorded as a fault of the target's nodes. */
+  private boolean haveAllClocksJumped() {
+    return Math.abs(wallClockOffsetMs() - firstWallClockOffsetMs) > 1;
+  }
+
+  private long wallClockOffsetMs() {
+    return source.world().clock().wallTimeMillis() - source.now() / Simulation.MILLISECOND_NANOS;
+  }
+
   private void checkPreview(Uuid id, Promotion preview) {
     MirrorTopic copy = requireNonNull(target.copies().get(id));
     if (copy.isReadOnly()
@@ -235,8 +246,7 @@ final class CutOver {
               preview
                   .completeUntilMs()
                   .filter(_ -> !target.nodes().hasInjected(Fault.CLOCK_JUMP))
-                  // A jump of all clocks is recorded only at the source.
-                  .filter(_ -> !source.nodes().hasInjected(Fault.CLOCK_JUMP))
+                  .filter(_ -> !haveAllClocksJumped())
                   .map(partition::sourceEndAt)
                   .orElse(0L),
               preview.behind().stream()
