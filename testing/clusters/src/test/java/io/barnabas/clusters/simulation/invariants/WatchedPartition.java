@@ -55,6 +55,9 @@ final class WatchedPartition {
   /** A node can act on a change of the metadata a moment before the change is reported here. */
   private int newestPartitionEpoch;
 
+  /** Whether a fault may have shortened any replica, also one that is closed now. */
+  private boolean mayHaveShortened;
+
   /** Compaction may have removed batches below this offset. It never changes an active segment. */
   private long compactableEnd;
 
@@ -69,6 +72,7 @@ final class WatchedPartition {
 
   void opened(WatchedReplica replica, Loss loss) {
     replicas.put(replica.node(), new Progress(replica, loss));
+    mayHaveShortened |= loss != Loss.NONE;
   }
 
   void closed(WatchedReplica replica) {
@@ -103,6 +107,7 @@ final class WatchedPartition {
   /**
    * Whether a replica that was out of sync has won a comparison, because accepted faults had
    * shortened the candidates that reported. It has more records than they, but need not have all.
+   * A candidate that has continued such a shortened log is closed once a follower proves the loss.
    */
   private boolean replacesShortened(PartitionImage older, PartitionImage newer) {
     List<Integer> candidates = Stream.concat(older.isr().stream(), older.elr().stream()).toList();
@@ -111,10 +116,11 @@ final class WatchedPartition {
         && older.leader() == PartitionImage.NO_LEADER
         && !candidates.contains(newer.leader())
         && acceptsLosses.getAsBoolean()
-        && candidates.stream()
-            .map(replicas::get)
-            .filter(Objects::nonNull)
-            .anyMatch(each -> each.loss != Loss.NONE && logEnd(each) < logEnd(winner));
+        && ((mayHaveShortened && candidates.stream().anyMatch(older::needsRepair))
+            || candidates.stream()
+                .map(replicas::get)
+                .filter(Objects::nonNull)
+                .anyMatch(each -> each.loss != Loss.NONE && logEnd(each) < logEnd(winner)));
   }
 
   /** Asks the log, because the files of a replica that has just opened are not read yet. */
