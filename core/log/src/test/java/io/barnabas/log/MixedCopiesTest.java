@@ -239,6 +239,24 @@ class MixedCopiesTest {
     assertMixedAndReads(values("new", "end"));
   }
 
+  /** The first pass has met a node that was just removing its journal. */
+  @Test
+  void aLeftoverMarkerDoesNotMakeALaterJournalSpent() throws IOException {
+    var first = runningWithOldValues();
+    first.put(DIRECTORY.resolve("journal.spent"), new byte[0]);
+    copy(first, crashAfter((world, _, log) -> write(world, log, "end")));
+    assertMixedAndReads(values("old", "end"));
+    assertThat(disk.list(DIRECTORY).toString()).containsPattern("write-ahead\\.\\S+-damaged");
+  }
+
+  /** The first pass has also missed the stamp, which a node renames right after the removal. */
+  @Test
+  void aLeftoverMarkerAloneDoesNotMakeAJournalSpent() throws IOException {
+    var second = runningWithOldValues();
+    copy(Map.of(DIRECTORY.resolve("journal.spent"), new byte[0]), second);
+    assertNotMixedAndReads(values("old"));
+  }
+
   @Test
   void neitherOfTwoJournalsIsReplayedIfNothingTellsTheirOrder() throws IOException {
     release = Release.FIRST_WITH_JOURNAL;

@@ -9,6 +9,7 @@ import io.barnabas.world.DiskFile;
 import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -129,8 +130,29 @@ final class JournalFiles {
     }
   }
 
+  /** Returns whether the removal of the data directory's journal has begun. */
   static boolean isSpent(Disk disk, Path directory) throws IOException {
-    return disk.exists(directory.resolve(SPENT));
+    return disk.exists(directory.resolve(SPENT)) && !isMarkerOfEarlierJournal(disk, directory);
+  }
+
+  /**
+   * Returns whether the marker is left from an earlier copy of the data directory. A removal begins
+   * with a journal's first file, so a journal that still has that file is whole, unless a copy has
+   * brought the file back. The marker then has that journal's ID.
+   */
+  private static boolean isMarkerOfEarlierJournal(Disk disk, Path directory) throws IOException {
+    Optional<JournalCheckpoint> current = JournalCheckpoint.read(disk, directory);
+    if (current.isEmpty()
+        || listAll(disk, directory).stream()
+            .noneMatch(
+                file -> current.get().describesFile(file) && file.toString().endsWith(".0"))) {
+      return false;
+    }
+    ByteBuffer header = ByteBuffer.allocate(JournalRound.HEADER_BYTES);
+    try (DiskFile marker = disk.openForRead(directory.resolve(SPENT))) {
+      marker.read(header, 0);
+    }
+    return !RoundHeader.isHeader(header.clear(), 0, current.get().journalId());
   }
 
   /**
@@ -248,11 +270,11 @@ final class JournalFiles {
     }
     aside.createFolder();
     // The journal is first marked as spent, so that a crash cannot leave only some of its files to
-    // be replayed.
+    // be replayed. The files move in order, because a journal with its first file counts as whole.
     disk.openForAppend(directory.resolve(SPENT)).close();
     disk.fsyncDirectory(directory);
     for (Path file : replayed) {
-      aside.move(file);
+      aside.moveDurably(file);
     }
     aside.finish();
   }

@@ -71,7 +71,7 @@ record RoundHeader(
     return newest;
   }
 
-  private static boolean isHeader(ByteBuffer content, int position, long journalId) {
+  static boolean isHeader(ByteBuffer content, int position, long journalId) {
     return content.getInt(position) == JournalRound.MAGIC
         && content.getLong(position + 16) == journalId;
   }

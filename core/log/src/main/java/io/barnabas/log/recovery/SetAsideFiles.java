@@ -213,6 +213,13 @@ public final class SetAsideFiles {
     disk.rename(file, folder.resolve(file.getFileName()));
   }
 
+  /** Moves a file so that no later change can reach the disk before this one. */
+  public void moveDurably(Path file) throws IOException {
+    move(file);
+    disk.fsyncDirectory(folder);
+    disk.fsyncDirectory(file.resolveSibling(""));
+  }
+
   /**
    * Makes the moved files durable in the set-aside folder, and notifies the listener. Must precede
    * the fsync of the folder that the files came from.
