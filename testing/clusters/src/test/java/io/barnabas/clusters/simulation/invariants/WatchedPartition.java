@@ -106,8 +106,8 @@ final class WatchedPartition {
 
   /**
    * Whether a replica that was out of sync has won a comparison, because accepted faults had
-   * shortened the candidates that reported. It has more records than they, but need not have all.
-   * A candidate that has continued such a shortened log is closed once a follower proves the loss.
+   * shortened the candidates that reported. It has more records than they, but need not have all. A
+   * candidate that has continued such a shortened log is closed once a follower proves the loss.
    */
   private boolean replacesShortened(PartitionImage older, PartitionImage newer) {
     List<Integer> candidates = Stream.concat(older.isr().stream(), older.elr().stream()).toList();
