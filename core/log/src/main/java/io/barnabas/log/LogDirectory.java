@@ -382,6 +382,13 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * @throws KafkaStorageException if the disk is full, or the directory has failed
    */
   PartitionLog openFutureLog(TopicIdPartition id, LogConfig config) throws IOException {
+    if (wasCleanlyClosed()
+        && logs.find(id).isEmpty()
+        && !files.offsetCheckpoints().hasAllEntries(id)) {
+      // A clean shutdown checkpoints the open logs. So a crash has left this copy, and recovery,
+      // which has never checked it, would now trust its torn writes.
+      logs.deleteFutureLog(id);
+    }
     return logs.openFutureLog(id, config);
   }
 

@@ -392,7 +392,7 @@ final class OpenLogs {
     return Optional.of(setAside.map(live::orElse).orElse(live));
   }
 
-  private Optional<PartitionLog> find(TopicIdPartition id) {
+  Optional<PartitionLog> find(TopicIdPartition id) {
     return Optional.ofNullable(logs.get(id));
   }
 

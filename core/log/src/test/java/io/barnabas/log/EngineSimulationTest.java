@@ -40,11 +40,12 @@ class EngineSimulationTest {
   /**
    * In two of these a half-written batch came back and cost the next segment. In the third a replay
    * made a segment without the earlier ones. In the fourth it wrote behind a refused batch that had
-   * come back. In the fifth such a batch fitted the next segment. The others were faults of the
-   * model or of the simulated disk.
+   * come back. In the fifth such a batch fitted the next segment. In the last a torn future log was
+   * trusted after a clean shutdown. The others were faults of the model or of the simulated disk.
    */
   @ParameterizedTest
-  @ValueSource(longs = {22_486, 283_819, 275_033, 60_090, 174, 373_413, 187_456, 15_647, 696})
+  @ValueSource(
+      longs = {22_486, 283_819, 275_033, 60_090, 174, 373_413, 187_456, 15_647, 696, 2_017})
   void seedsThatFoundFaults(long seed) {
     assertThat(EngineRun.run(seed).count(EngineRun.CRASHED)).isPositive();
   }
