@@ -385,8 +385,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
     if (wasCleanlyClosed()
         && logs.find(id).isEmpty()
         && !files.offsetCheckpoints().hasAllEntries(id)) {
-      // A clean shutdown checkpoints the open logs. So a crash has left this copy, and recovery,
-      // which has never checked it, would now trust its torn writes.
+      // A future log without a checkpoint was not open at the clean shutdown. It may have torn
+      // writes from an earlier crash, which recovery does not expect after a clean shutdown.
       logs.deleteFutureLog(id);
     }
     return logs.openFutureLog(id, config);

@@ -199,12 +199,8 @@ public final class Chaos implements Callable<Integer> {
             ? Optional.of(SecuredSetup.create(directory.resolve("keys"), site, nodes()))
             : Optional.empty();
     List<String> launcher = around.map(Surroundings::launcher).orElse(launcher());
-    List<String> firstLauncher = launcher;
-    if (earlierRelease.isPresent()) {
-      Path earlier = Launchers.of(earlierRelease.get(), locations.output().resolve("released"));
-      firstLauncher = List.of(earlier.toString());
-      firstLauncher = around.isPresent() ? SeaweedFs.withCredentials(firstLauncher) : firstLauncher;
-    }
+    List<String> firstLauncher =
+        earlierRelease.isPresent() ? launcherOf(earlierRelease.get()) : launcher;
     // A node cannot end while its disk hangs, so the disks are released first.
     try (ClusterProcess cluster =
             broker.startCluster(
@@ -219,6 +215,12 @@ public final class Chaos implements Callable<Integer> {
       around.ifPresent(Surroundings::close);
       return report(outcome, directory);
     }
+  }
+
+  private List<String> launcherOf(String release) throws IOException, InterruptedException {
+    Path checkouts = locations.output().resolve("released");
+    List<String> launcher = List.of(Launchers.of(release, checkouts).toString());
+    return everything ? SeaweedFs.withCredentials(launcher) : launcher;
   }
 
   private static void upgrade(ClusterProcess cluster, List<String> launcher)

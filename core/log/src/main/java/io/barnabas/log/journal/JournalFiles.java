@@ -136,9 +136,10 @@ final class JournalFiles {
   }
 
   /**
-   * Returns whether the marker is left from an earlier copy of the data directory. A removal begins
-   * with a journal's first file, so a journal that still has that file is whole, unless a copy has
-   * brought the file back. The marker then has that journal's ID.
+   * Returns whether the marker belongs to an earlier journal, and was left here by a copy of the
+   * data directory. A removal takes a journal's first file first, so the current journal must still
+   * have that file. A copy can also bring that file back, so the marker must not begin with a round
+   * of the current journal.
    */
   private static boolean isMarkerOfEarlierJournal(Disk disk, Path directory) throws IOException {
     Optional<JournalCheckpoint> current = JournalCheckpoint.read(disk, directory);
