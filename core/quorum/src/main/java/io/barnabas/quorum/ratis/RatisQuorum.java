@@ -163,7 +163,8 @@ public final class RatisQuorum implements Quorum {
                     new Recipient(
                         PeerNames.peerId(self),
                         () -> node().hasVoterRole(),
-                        index -> node().hasCommittedAndPassed(index),
+                        () -> node().hasUnflushedEntries(),
+                        snapshot -> node().prepareForSnapshot(snapshot),
                         () -> node().isCommitEntryDue()),
                     new MembershipRpc.Responses(this::respond, this::respondToReadIndex),
                     gate)),

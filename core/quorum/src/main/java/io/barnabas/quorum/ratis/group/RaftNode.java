@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.ClientId;
@@ -404,14 +405,16 @@ public final class RaftNode {
     return current != null && current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
   }
 
-  /**
-   * Returns whether this node has committed the given Raft index and has further entries after it.
-   */
-  public boolean hasCommittedAndPassed(long index) {
+  /** Returns whether entries that a leader has sent are not fsynced yet. */
+  public boolean hasUnflushedEntries() {
     RaftServer.Division current = division;
-    return current != null
-        && current.getRaftLog().getLastCommittedIndex() >= index
-        && current.getRaftLog().getNextIndex() > index + 1;
+    return current != null && !new UnflushedEntries(current).isEmpty();
+  }
+
+  /** Prepares the log for a leader's snapshot, as {@link SnapshotOverlap#resolve} describes. */
+  public InstallSnapshotRequestProto prepareForSnapshot(InstallSnapshotRequestProto request) {
+    RaftServer.Division current = division;
+    return current == null ? request : SnapshotOverlap.resolve(current, request);
   }
 
   /**

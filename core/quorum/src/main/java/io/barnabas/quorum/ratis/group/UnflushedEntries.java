@@ -3,6 +3,7 @@ package io.barnabas.quorum.ratis.group;
 import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.function.LongPredicate;
 import org.apache.ratis.server.RaftServer;
 
@@ -15,6 +16,7 @@ import org.apache.ratis.server.RaftServer;
 public final class UnflushedEntries implements LongPredicate {
   private final Object indices;
   private final Method termAt;
+  private final Map<?, ?> requests;
 
   /**
    * Attaches by reflection to the private field in which Ratis tracks a follower's unflushed
@@ -27,8 +29,19 @@ public final class UnflushedEntries implements LongPredicate {
       indices = field.get(division);
       termAt = indices.getClass().getDeclaredMethod("getTerm", long.class);
       termAt.setAccessible(true);
+      Field map = indices.getClass().getDeclaredField("map");
+      map.setAccessible(true);
+      requests = (Map<?, ?>) map.get(indices);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("This version of Ratis has another server than 3.3.0", e);
+    }
+  }
+
+  /** Returns whether every entry that was received is fsynced. */
+  boolean isEmpty() {
+    // Ratis guards the map with this lock.
+    synchronized (indices) {
+      return requests.isEmpty();
     }
   }
 

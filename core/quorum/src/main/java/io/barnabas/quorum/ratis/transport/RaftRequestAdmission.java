@@ -99,7 +99,18 @@ public final class RaftRequestAdmission {
    * @return false if the gate closed first
    */
   boolean deliverAfterOverlapsFlushed(long firstIndex, long lastIndex, Runnable request) {
-    while (!tryDeliver(writing, firstIndex, lastIndex, request)) {
+    return deliverWhen(
+        () -> LongStream.rangeClosed(firstIndex, lastIndex).noneMatch(writing.isUnderWay), request);
+  }
+
+  /**
+   * Passes a request that changes the log to Ratis, as soon as the condition holds. No other such
+   * request passes between the check and the delivery.
+   *
+   * @return false if the gate closed first
+   */
+  boolean deliverWhen(BooleanSupplier condition, Runnable request) {
+    while (!tryDeliver(writing, condition, request)) {
       if (!open) {
         return false;
       }
@@ -108,13 +119,12 @@ public final class RaftRequestAdmission {
     return true;
   }
 
-  private static boolean tryDeliver(
-      Writing now, long firstIndex, long lastIndex, Runnable request) {
+  private static boolean tryDeliver(Writing now, BooleanSupplier condition, Runnable request) {
     if (!now.turn.tryLock()) {
       return false;
     }
     try {
-      if (LongStream.rangeClosed(firstIndex, lastIndex).anyMatch(now.isUnderWay)) {
+      if (!condition.getAsBoolean()) {
         return false;
       }
       request.run();

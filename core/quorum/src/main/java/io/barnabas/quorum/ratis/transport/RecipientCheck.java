@@ -66,7 +66,7 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
   }
 
   private void forwardToRatis(Q message) {
-    Runnable request = () -> super.onMessage(withoutStaleMembers(withCappedCommitIndex(message)));
+    Runnable request = () -> super.onMessage(withCappedCommitIndex(message));
     boolean hasPassed = true;
     switch (message) {
       case AppendEntriesRequestProto append when append.getEntriesCount() > 0 -> {
@@ -76,9 +76,13 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
                 firstIndex, firstIndex + append.getEntriesCount() - 1, request);
       }
       // Snapshot requests are delivered one at a time: each rewrites the file of members without a
-      // lock, and a leader repeats a slow one.
-      case InstallSnapshotRequestProto _ ->
-          hasPassed = gate.deliverAfterOverlapsFlushed(0, -1, request);
+      // lock, and a leader repeats a slow one. They also wait for all earlier entries, because
+      // Ratis discards the queued writes of its log when it installs a snapshot.
+      case InstallSnapshotRequestProto snapshot ->
+          hasPassed =
+              gate.deliverWhen(
+                  () -> !self.hasUnflushedEntries().getAsBoolean(),
+                  () -> forwardSnapshot(snapshot));
       case StartLeaderElectionRequestProto _ -> {
         gate.awaitCommitEntry(self.isCommitEntryDue());
         request.run();
@@ -90,18 +94,9 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     }
   }
 
-  /**
-   * Removes the member configuration from a snapshot request that this node's log has already
-   * passed. A leader repeats a slow snapshot, so it may arrive after later entries. Ratis would
-   * revert to its members, and write their file while it applies those entries.
-   */
-  @SuppressWarnings("unchecked") // The rebuilt message has the same class as the original.
-  private Q withoutStaleMembers(Q message) {
-    if (message instanceof InstallSnapshotRequestProto snapshot
-        && self.isPast().test(snapshot.getSnapshotChunk().getTermIndex().getIndex())) {
-      return (Q) snapshot.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
-    }
-    return message;
+  @SuppressWarnings("unchecked") // The prepared request has the same class as the original.
+  private void forwardSnapshot(InstallSnapshotRequestProto snapshot) {
+    super.onMessage((Q) self.prepareForSnapshot().apply(snapshot));
   }
 
   private void recordLeaderActivity(Q message) {

@@ -32,10 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecipientCheckTest {
-  private static final long LAST_COMMITTED = 7;
   private static final Recipient SELF =
       new Recipient(
-          RaftPeerId.valueOf("1"), () -> true, index -> index <= LAST_COMMITTED, () -> false);
+          RaftPeerId.valueOf("1"), () -> true, () -> false, snapshot -> snapshot, () -> false);
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   @ParameterizedTest
@@ -165,7 +164,11 @@ class RecipientCheckTest {
       LongSupplier nowMs = () -> (world.clock().nanoTime() - beganNanos) / 1_000_000;
       Recipient successor =
           new Recipient(
-              SELF.id(), SELF.votes(), SELF.isPast(), () -> nowMs.getAsLong() < commitEntryMs);
+              SELF.id(),
+              SELF.votes(),
+              SELF.hasUnflushedEntries(),
+              SELF.prepareForSnapshot(),
+              () -> nowMs.getAsLong() < commitEntryMs);
       ServerCall.Listener<Object> ratis =
           new ServerCall.Listener<>() {
             @Override
@@ -236,28 +239,36 @@ class RecipientCheckTest {
   }
 
   @Test
-  void aSnapshotThatComesAfterLaterEntriesNamesNoMembers() {
-    List<Boolean> namesMembers = new ArrayList<>();
-    ServerCall.Listener<InstallSnapshotRequestProto> ratis =
-        new ServerCall.Listener<>() {
-          @Override
-          public void onMessage(InstallSnapshotRequestProto message) {
-            namesMembers.add(message.hasLastRaftConfigurationLogEntryProto());
-          }
-        };
-    RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
-    gate.open();
+  void aSnapshotWaitsUntilEarlierEntriesAreFsynced() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    List<Long> deliveredNanos = new ArrayList<>();
+    world.run(() -> {
+      long beganNanos = world.clock().nanoTime();
+      LongSupplier elapsedNanos = () -> world.clock().nanoTime() - beganNanos;
+      Recipient flushing =
+          new Recipient(
+              SELF.id(),
+              SELF.votes(),
+              () -> elapsedNanos.getAsLong() < SECOND_NANOS,
+              SELF.prepareForSnapshot(),
+              SELF.isCommitEntryDue());
+      ServerCall.Listener<InstallSnapshotRequestProto> ratis =
+          new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(InstallSnapshotRequestProto message) {
+              deliveredNanos.add(elapsedNanos.getAsLong());
+            }
+          };
+      RaftRequestAdmission gate = new RaftRequestAdmission(world);
+      gate.open();
+      new RecipientCheck<>(flushing, gate, new EndedCall<>(), ratis)
+          .onMessage(
+              InstallSnapshotRequestProto.newBuilder()
+                  .setServerRequest(entriesFor("1").getServerRequest())
+                  .build());
+    });
 
-    for (long index : List.of(LAST_COMMITTED, LAST_COMMITTED + 1)) {
-      var snapshot =
-          InstallSnapshotRequestProto.newBuilder()
-              .setServerRequest(entriesFor("1").getServerRequest())
-              .setLastRaftConfigurationLogEntryProto(LogEntryProto.newBuilder().setIndex(1));
-      snapshot.getSnapshotChunkBuilder().getTermIndexBuilder().setIndex(index);
-      new RecipientCheck<>(SELF, gate, new EndedCall<>(), ratis).onMessage(snapshot.build());
-    }
-
-    assertThat(namesMembers).containsExactly(false, true);
+    assertThat(deliveredNanos).hasSize(1).allMatch(nanos -> nanos >= SECOND_NANOS);
   }
 
   @Test
