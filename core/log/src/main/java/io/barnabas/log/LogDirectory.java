@@ -266,6 +266,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return epochs.unconfirmedRegistrations();
   }
 
+  /** Returns the latest registrations whose broker epochs this directory has recorded. */
+  public List<BrokerEpochs.Registration> confirmedRegistrations() {
+    return epochs.confirmedRegistrations();
+  }
+
   /**
    * Durably records that this incarnation of the broker is about to register. Fails like {@link
    * #recordBrokerEpoch} on a full or failed disk.

@@ -5,6 +5,7 @@ import io.barnabas.control.membership.DirectoryUse;
 import io.barnabas.control.membership.RestoredFiles;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
+import io.barnabas.log.directory.BrokerEpochs;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,10 +67,24 @@ record UsedDirectories(
         .forEach((id, each) -> {
           if (each.lastUsedBrokerEpoch() != NONE && each.lastUsedBrokerEpoch() < newest) {
             earlier.put(
-                id, new DirectoryUse(each.lastUsedBrokerEpoch(), each.unconfirmedRegistrations()));
+                id, new DirectoryUse(lastRegisteredEpoch(each), each.unconfirmedRegistrations()));
           }
         });
     return earlier;
+  }
+
+  /**
+   * Returns the broker epoch of the last registration that was begun in a directory. If the
+   * directory failed during that registration, only the others have recorded the epoch. The broker
+   * has then stored nothing in it under that epoch, so its files are not older.
+   */
+  private long lastRegisteredEpoch(LogDirectory directory) {
+    Set<Uuid> begun = directory.unconfirmedRegistrations();
+    return directories.all().stream()
+        .flatMap(each -> each.confirmedRegistrations().stream())
+        .filter(each -> begun.contains(each.incarnation()))
+        .mapToLong(BrokerEpochs.Registration::epoch)
+        .reduce(directory.lastUsedBrokerEpoch(), Math::max);
   }
 
   @Override

@@ -10,8 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>These epochs reveal a copy of the directory from before the broker's newest registration, but
  * not a later copy. A broker can die before it learns that it was registered, so {@code
- * broker.epoch} also lists the registrations that were begun.
+ * broker.epoch} also lists the registrations that were begun. It lists the epochs of the latest
+ * confirmed ones too, on behalf of another directory that failed before it could record its epoch.
  */
 public final class BrokerEpochs {
   static final long NONE = -1;
@@ -45,12 +49,17 @@ public final class BrokerEpochs {
       Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\p{Nd}{1,18})(?!\\p{Nd})");
 
   private static final Pattern BEGUN = Pattern.compile("\"begun:([A-Za-z0-9_-]{22})\"");
+  private static final Pattern CONFIRMED =
+      Pattern.compile("\"confirmed:([A-Za-z0-9_-]{22}):([0-9]{1,18})\"");
 
   /**
-   * The maximum number of unconfirmed registrations that are kept for a broker that crashes
-   * repeatedly. The oldest are dropped.
+   * The maximum number of unconfirmed registrations that are kept, and of confirmed ones. The
+   * oldest are dropped.
    */
-  private static final int MAX_UNCONFIRMED_REGISTRATIONS = 64;
+  private static final int MAX_REGISTRATIONS = 64;
+
+  /** A registration that the controller has accepted, with the broker epoch that it assigned. */
+  public record Registration(Uuid incarnation, long epoch) {}
 
   private final Disk disk;
   private final Path directory;
@@ -58,6 +67,7 @@ public final class BrokerEpochs {
   private final boolean restoredCopy;
   private volatile long lastUsedEpoch;
   private volatile List<Uuid> unconfirmedRegistrations;
+  private volatile List<Registration> confirmedRegistrations;
 
   /** The broker epoch that a clean shutdown would write into its marker file now. */
   private volatile long shutdownEpoch;
@@ -70,7 +80,12 @@ public final class BrokerEpochs {
     shutdownEpoch = cleanShutdownEpoch();
     lastUsedEpoch = read(BROKER_EPOCH_FILE).orElse(NONE);
     restoredCopy = disk.exists(directory.resolve(RestoredCopy.MARK));
-    unconfirmedRegistrations = readUnconfirmedRegistrations();
+    unconfirmedRegistrations = readRegistrations(BEGUN, found -> Uuid.fromString(found.group(1)));
+    confirmedRegistrations =
+        readRegistrations(
+            CONFIRMED,
+            found ->
+                new Registration(Uuid.fromString(found.group(1)), Long.parseLong(found.group(2))));
     if (cleanShutdownEpoch.isPresent()) {
       disk.delete(directory.resolve(CLEAN_SHUTDOWN_FILE));
       disk.fsyncDirectory(directory);
@@ -118,20 +133,30 @@ public final class BrokerEpochs {
     return OptionalLong.of(Long.parseLong(matcher.group(1)));
   }
 
-  private List<Uuid> readUnconfirmedRegistrations() throws IOException {
+  private <T> List<T> readRegistrations(Pattern pattern, Function<MatchResult, T> parser)
+      throws IOException {
     Path file = directory.resolve(BROKER_EPOCH_FILE);
     return disk.exists(file)
-        ? BEGUN
+        ? pattern
             .matcher(String.join("\n", AtomicFiles.readLines(disk, file)))
             .results()
-            .map(found -> Uuid.fromString(found.group(1)))
+            .map(parser)
             .toList()
         : List.of();
   }
 
-  private void write(String name, long epoch, List<Uuid> incarnations) throws IOException {
+  private void write(String name, long epoch) throws IOException {
+    write(name, epoch, List.of(), List.of());
+  }
+
+  private void write(String name, long epoch, List<Uuid> begun, List<Registration> confirmed)
+      throws IOException {
     String names =
-        incarnations.stream().map(id -> "\"begun:%s\"".formatted(id)).collect(joining(","));
+        Stream.concat(
+                begun.stream().map(id -> "\"begun:%s\"".formatted(id)),
+                confirmed.stream()
+                    .map(each -> "\"confirmed:%s:%s\"".formatted(each.incarnation(), each.epoch())))
+            .collect(joining(","));
     String others = names.isEmpty() ? "" : ",\"registrations\":[" + names + "]";
     AtomicFiles.replace(
         disk,
@@ -178,22 +203,37 @@ public final class BrokerEpochs {
   /** Durably records that this incarnation of the broker is about to register. */
   public void recordRegistrationAttempt(Uuid incarnation) throws IOException {
     if (!unconfirmedRegistrations.contains(incarnation)) {
-      List<Uuid> more = new ArrayList<>(unconfirmedRegistrations);
-      more.add(incarnation);
-      List<Uuid> newest =
-          more.subList(Math.max(0, more.size() - MAX_UNCONFIRMED_REGISTRATIONS), more.size());
-      write(BROKER_EPOCH_FILE, lastUsedEpoch, newest);
-      unconfirmedRegistrations = List.copyOf(newest);
+      List<Uuid> begun = withNewest(unconfirmedRegistrations, incarnation);
+      write(BROKER_EPOCH_FILE, lastUsedEpoch, begun, confirmedRegistrations);
+      unconfirmedRegistrations = begun;
     }
   }
 
+  private static <T> List<T> withNewest(List<T> registrations, T newest) {
+    List<T> more = new ArrayList<>(registrations);
+    more.add(newest);
+    return List.copyOf(more.subList(Math.max(0, more.size() - MAX_REGISTRATIONS), more.size()));
+  }
+
+  /** Returns the latest registrations whose broker epochs this directory has recorded. */
+  public List<Registration> confirmedRegistrations() {
+    return confirmedRegistrations;
+  }
+
   /**
-   * Durably records the broker epoch under which the directory is now used, and clears the
-   * unconfirmed registrations.
+   * Durably records the broker epoch under which the directory is now used. This confirms the
+   * registration that was begun last, and clears the other unconfirmed ones.
    */
   public void recordEpoch(long epoch) throws IOException {
     if (epoch != lastUsedEpoch || !unconfirmedRegistrations.isEmpty()) {
-      write(BROKER_EPOCH_FILE, epoch, List.of());
+      List<Registration> confirmed =
+          unconfirmedRegistrations.isEmpty()
+              ? confirmedRegistrations
+              : withNewest(
+                  confirmedRegistrations,
+                  new Registration(unconfirmedRegistrations.getLast(), epoch));
+      write(BROKER_EPOCH_FILE, epoch, List.of(), confirmed);
+      confirmedRegistrations = confirmed;
       lastUsedEpoch = epoch;
       unconfirmedRegistrations = List.of();
     }
@@ -208,7 +248,7 @@ public final class BrokerEpochs {
     boolean isAsAfterCrash =
         cleanShutdownEpoch.isEmpty() && shutdownEpoch == NONE && lastUsedEpoch != NONE;
     if (!isAsAfterCrash) {
-      write(CLEAN_SHUTDOWN_FILE, shutdownEpoch, List.of());
+      write(CLEAN_SHUTDOWN_FILE, shutdownEpoch);
     }
   }
 
@@ -217,9 +257,9 @@ public final class BrokerEpochs {
    * marker is preserved.
    */
   void markAsOlderCopy() throws IOException {
-    write(BROKER_EPOCH_FILE, OLDER_COPY_EPOCH, List.of());
+    write(BROKER_EPOCH_FILE, OLDER_COPY_EPOCH);
     if (cleanShutdownEpoch.isPresent()) {
-      write(CLEAN_SHUTDOWN_FILE, OLDER_COPY_EPOCH, List.of());
+      write(CLEAN_SHUTDOWN_FILE, OLDER_COPY_EPOCH);
     }
   }
 }
