@@ -27,6 +27,8 @@ import org.apache.kafka.common.Uuid;
  * the details.
  */
 public final class Records implements SimulatedFeature {
+  private static final long CATCH_UP_NANOS = 5_000_000_000L;
+
   private final Simulation run;
   private final Map<String, Producer> producers = new LinkedHashMap<>();
   private long wholeNanos = Long.MAX_VALUE;
@@ -45,9 +47,21 @@ public final class Records implements SimulatedFeature {
     if (run.plan().has(name, percent)) {
       Producer producer = new Producer(run, name.replace(' ', '-'), task, run::isOver);
       // More segments would only keep slow disks from coming to rest.
-      producer.pauseWhile(() -> wholeNanos < run.now() && producer.hasGoneOnSince(wholeNanos));
+      producer.pauseWhile(() ->
+          (wholeNanos < run.now() && producer.hasGoneOnSince(wholeNanos))
+              || outrunsFollowers(task));
       producers.put(name.replace(' ', '-'), producer);
     }
+  }
+
+  /**
+   * Nothing slows a producer without acks, so followers with small fetches and slow fsyncs may
+   * never catch up with it. It pauses if the cluster is not whole soon after the faults.
+   */
+  private boolean outrunsFollowers(Task task) {
+    return task.acks() == 0
+        && run.nodes().isHealed()
+        && run.now() - run.peaceNanos() > CATCH_UP_NANOS;
   }
 
   @Override

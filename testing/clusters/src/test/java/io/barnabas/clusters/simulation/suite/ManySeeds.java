@@ -1,6 +1,7 @@
 package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.simulation.Outcome;
+import io.barnabas.clusters.simulation.Outcome.Pair;
 import io.barnabas.clusters.simulation.Plan;
 import io.barnabas.clusters.simulation.invariants.Invariants;
 import io.barnabas.world.simulated.mutation.MutatedClasses;
@@ -15,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Runs many seeds in one process, on all processors and also after some have failed: {@code
@@ -37,6 +39,8 @@ final class ManySeeds {
 
   /** Outcomes are told in the order of their seeds, so these wait for one that takes long. */
   private static final int MOST_AHEAD = 200;
+
+  private static final int MOST_SEEDS_FOR_A_PAIR = 200;
 
   private ManySeeds() {}
 
@@ -75,11 +79,23 @@ final class ManySeeds {
         }
       }
     }
+    totals.overdue().forEach(pair -> bringTogether(pair, first, totals, options));
     System.out.println(
         options.contains("pairs") ? totals.table() + totals.counts() : totals.counts());
     totals.failures().forEach((kind, seeds) -> System.out.println(kind + ": " + seeds));
     totals.neverMet().forEach(pair -> System.out.println("Never met: " + pair));
     return totals.failures().isEmpty() && totals.neverMet().isEmpty();
+  }
+
+  /** A rare pair can miss by chance, so seeds that have both of it run until it meets. */
+  private static void bringTogether(Pair pair, long first, Totals totals, List<String> options) {
+    String both = "with=" + pair.feature() + "," + pair.other();
+    List<String> forced = Stream.concat(options.stream(), Stream.of(both)).toList();
+    int tried = 0;
+    while (tried < MOST_SEEDS_FOR_A_PAIR && !totals.hasMet(pair)) {
+      tell(Features.run(Features.plan(first + tried++, forced)), totals, options, false);
+    }
+    System.out.println(tried + " more seeds " + both);
   }
 
   private static void tell(Outcome outcome, Totals totals, List<String> options, boolean isOnly) {

@@ -4,6 +4,7 @@ import io.barnabas.clusters.simulation.Outcome;
 import io.barnabas.clusters.simulation.Outcome.Pair;
 import io.barnabas.clusters.simulation.SimulatedFeature.Kind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,11 +44,19 @@ final class Totals {
   }
 
   List<String> neverMet() {
+    return overdue().stream().map(pair -> pair.feature() + " and " + pair.other()).toList();
+  }
+
+  /** The pairs that have not met, although the counts of the others suggest that they should. */
+  List<Pair> overdue() {
     return chances.keySet().stream()
-        .filter(pair -> !met.containsKey(pair) && dueMeetings(pair) >= DUE_MEETINGS)
-        .map(pair -> pair.feature() + " and " + pair.other())
-        .sorted()
+        .filter(pair -> !hasMet(pair) && dueMeetings(pair) >= DUE_MEETINGS)
+        .sorted(Comparator.comparing(Pair::feature).thenComparing(Pair::other))
         .toList();
+  }
+
+  boolean hasMet(Pair pair) {
+    return met.containsKey(pair);
   }
 
   /** Some features begin to work late and seldom, and some actions seldom take effect. */
