@@ -257,6 +257,20 @@ class MixedCopiesTest {
     assertNotMixedAndReads(values("old"));
   }
 
+  /** A journal that has grown and shrunk again may have deleted the file with the number 0. */
+  @Test
+  void aLeftoverMarkerDoesNotMakeAJournalWithoutItsFirstFileSpent() throws IOException {
+    var second = runningWithOldValues();
+    Path first =
+        second.keySet().stream()
+            .filter(file -> file.toString().matches(".*/journal\\.\\w+\\.0"))
+            .findFirst()
+            .orElseThrow();
+    second.put(Path.of(first.toString().replaceAll("0$", "99")), second.remove(first));
+    copy(Map.of(DIRECTORY.resolve("journal.spent"), new byte[0]), second);
+    assertNotMixedAndReads(values("old"));
+  }
+
   @Test
   void neitherOfTwoJournalsIsReplayedIfNothingTellsTheirOrder() throws IOException {
     release = Release.FIRST_WITH_JOURNAL;

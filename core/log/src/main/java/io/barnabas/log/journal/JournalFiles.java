@@ -137,23 +137,34 @@ final class JournalFiles {
 
   /**
    * Returns whether the marker belongs to an earlier journal, and was left here by a copy of the
-   * data directory. A removal takes a journal's first file first, so the current journal must still
-   * have that file. A copy can also bring that file back, so the marker must not begin with a round
-   * of the current journal.
+   * data directory. A removal makes the marker from a file that begins with a round, so a marker
+   * without a round of the current journal cannot be its own. A journal without any round has
+   * nothing to replay, and counts as spent.
    */
   private static boolean isMarkerOfEarlierJournal(Disk disk, Path directory) throws IOException {
-    Optional<JournalCheckpoint> current = JournalCheckpoint.read(disk, directory);
-    if (current.isEmpty()
-        || listAll(disk, directory).stream()
-            .noneMatch(
-                file -> current.get().describesFile(file) && file.toString().endsWith(".0"))) {
-      return false;
+    Optional<Path> written = findWrittenFile(disk, directory);
+    return written.isPresent()
+        && !beginsWithRound(disk, directory.resolve(SPENT), journalId(written.get()));
+  }
+
+  /** Returns a file of the checkpoint's journal that begins with a round. */
+  private static Optional<Path> findWrittenFile(Disk disk, Path directory) throws IOException {
+    JournalCheckpoint current =
+        JournalCheckpoint.read(disk, directory).orElse(JournalCheckpoint.NO_JOURNAL);
+    for (Path file : listAll(disk, directory)) {
+      if (current.describesFile(file) && beginsWithRound(disk, file, current.journalId())) {
+        return Optional.of(file);
+      }
     }
+    return Optional.empty();
+  }
+
+  private static boolean beginsWithRound(Disk disk, Path file, long journalId) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(JournalRound.HEADER_BYTES);
-    try (DiskFile marker = disk.openForRead(directory.resolve(SPENT))) {
-      marker.read(header, 0);
+    try (DiskFile opened = disk.openForRead(file)) {
+      opened.read(header, 0);
     }
-    return !RoundHeader.isHeader(header.clear(), 0, current.get().journalId());
+    return RoundHeader.isHeader(header.clear(), 0, journalId);
   }
 
   /**
@@ -214,7 +225,7 @@ final class JournalFiles {
     if (!replayed.isEmpty()) {
       // The journal is first marked as spent. Otherwise a crash could leave old entries without the
       // later markers that invalidate them.
-      disk.rename(replayed.getFirst(), spent);
+      disk.rename(findWrittenFile(disk, directory).orElse(replayed.getFirst()), spent);
       disk.fsyncDirectory(directory);
     }
     List<Path> gone = new ArrayList<>(listAll(disk, directory));
