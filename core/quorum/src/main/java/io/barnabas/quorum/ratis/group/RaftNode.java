@@ -405,10 +405,12 @@ public final class RaftNode {
     return current != null && current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
   }
 
-  /** Returns whether entries that a leader has sent are not fsynced yet. */
+  /** Returns whether entries are not fsynced yet, whether a leader sent them or this node led. */
   public boolean hasUnflushedEntries() {
     RaftServer.Division current = division;
-    return current != null && !new UnflushedEntries(current).isEmpty();
+    return current != null
+        && (!new UnflushedEntries(current).isEmpty()
+            || current.getRaftLog().getFlushIndex() < current.getRaftLog().getNextIndex() - 1);
   }
 
   /** Prepares the log for a leader's snapshot, as {@link SnapshotOverlap#resolve} describes. */
