@@ -56,7 +56,7 @@ public final class Records implements SimulatedFeature {
 
   /**
    * Nothing slows a producer without acks, so followers with small fetches and slow fsyncs may
-   * never catch up with it. It pauses if the cluster is not whole soon after the faults.
+   * never catch up with it. It therefore ends its writes five seconds after the faults.
    */
   private boolean outrunsFollowers(Task task) {
     return task.acks() == 0

@@ -8,8 +8,10 @@ import io.barnabas.world.simulated.mutation.MutatedClasses;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -79,7 +81,13 @@ final class ManySeeds {
         }
       }
     }
-    totals.overdue().forEach(pair -> bringTogether(pair, first, totals, options));
+    // The seeds for one pair can make another one overdue.
+    Set<Pair> tried = new HashSet<>();
+    while (!tried.containsAll(totals.overdue())) {
+      totals.overdue().stream()
+          .filter(tried::add)
+          .forEachOrdered(pair -> bringTogether(pair, first, totals, options));
+    }
     System.out.println(
         options.contains("pairs") ? totals.table() + totals.counts() : totals.counts());
     totals.failures().forEach((kind, seeds) -> System.out.println(kind + ": " + seeds));
