@@ -66,25 +66,22 @@ record UsedDirectories(
         .byId()
         .forEach((id, each) -> {
           if (each.lastUsedBrokerEpoch() != NONE && each.lastUsedBrokerEpoch() < newest) {
-            earlier.put(
-                id, new DirectoryUse(lastRegisteredEpoch(each), each.unconfirmedRegistrations()));
+            earlier.put(id, useOf(each));
           }
         });
     return earlier;
   }
 
-  /**
-   * Returns the broker epoch of the last registration that was begun in a directory. If the
-   * directory failed during that registration, only the others have recorded the epoch. The broker
-   * has then stored nothing in it under that epoch, so its files are not older.
-   */
-  private long lastRegisteredEpoch(LogDirectory directory) {
+  /** Looks up the epochs of a directory's begun registrations in the other directories. */
+  private DirectoryUse useOf(LogDirectory directory) {
     Set<Uuid> begun = directory.unconfirmedRegistrations();
-    return directories.all().stream()
-        .flatMap(each -> each.confirmedRegistrations().stream())
-        .filter(each -> begun.contains(each.incarnation()))
-        .mapToLong(BrokerEpochs.Registration::epoch)
-        .reduce(directory.lastUsedBrokerEpoch(), Math::max);
+    Set<Long> begunEpochs =
+        directories.all().stream()
+            .flatMap(each -> each.confirmedRegistrations().stream())
+            .filter(each -> begun.contains(each.incarnation()))
+            .map(BrokerEpochs.Registration::epoch)
+            .collect(Collectors.toSet());
+    return new DirectoryUse(directory.lastUsedBrokerEpoch(), begun, begunEpochs);
   }
 
   @Override

@@ -51,7 +51,7 @@ class UsedDirectoriesTest {
   }
 
   @Test
-  void aDirectoryThatFailedDuringARegistrationReturnsWithThatEpoch() {
+  void aDirectoryThatFailedDuringARegistrationLearnsItsEpochFromAnother() {
     RunEnd end =
         world.run(() -> {
           start(List.of(DATA, MORE), files -> register(files, 10));
@@ -68,7 +68,7 @@ class UsedDirectoriesTest {
               List.of(DATA, MORE),
               files ->
                   assertThat(files.directoriesWithOlderEpoch().values())
-                      .containsExactly(new DirectoryUse(20, Set.of(incarnation(20)))));
+                      .containsExactly(new DirectoryUse(10, Set.of(incarnation(20)), Set.of(20L))));
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }

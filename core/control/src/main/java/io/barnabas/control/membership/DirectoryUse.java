@@ -10,9 +10,12 @@ import org.apache.kafka.common.Uuid;
  *     none
  * @param begun the incarnation IDs of the processes that have begun to register since then, without
  *     recording an epoch
+ * @param begunEpochs the broker epochs that those processes got, as far as the broker's other
+ *     directories have recorded them
  */
-public record DirectoryUse(long epoch, Set<Uuid> begun) {
+public record DirectoryUse(long epoch, Set<Uuid> begun, Set<Long> begunEpochs) {
   public DirectoryUse {
     begun = Set.copyOf(begun);
+    begunEpochs = Set.copyOf(begunEpochs);
   }
 }

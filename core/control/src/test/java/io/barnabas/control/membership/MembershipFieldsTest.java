@@ -22,7 +22,7 @@ class MembershipFieldsTest {
     var request = new BrokerRegistrationRequestData();
     MembershipFields.addUsedEpoch(request, 7, Set.of(ID));
     MembershipFields.addUnflushedTopics(request, Set.of());
-    StaleDirectories.addTo(request, Map.of(ID, new DirectoryUse(3, Set.of())));
+    StaleDirectories.addTo(request, Map.of(ID, new DirectoryUse(3, Set.of(), Set.of())));
 
     assertThat(fields(request))
         .isEqualTo(

@@ -292,15 +292,14 @@ public record RegisterBroker(Identity identity, StorageReport storage, Mode mode
 
   /**
    * Returns the directories that were missing at the previous registration, and have returned
-   * exactly as the broker last left them. A directory that failed while the broker was about to
-   * register reports that later epoch, even if the registration no longer listed it.
+   * exactly as the broker last left them.
    */
   private Set<Uuid> returnedDirectories(@Nullable BrokerImage before) {
     return before == null
         ? Set.of()
         : before.former().stream()
             .filter(each -> !before.directories().contains(each.id()))
-            .filter(each -> storage.old().getOrDefault(each.id(), -1L) >= each.epoch())
+            .filter(each -> Long.valueOf(each.epoch()).equals(storage.old().get(each.id())))
             .map(FormerDirectory::id)
             .collect(Collectors.toSet());
   }

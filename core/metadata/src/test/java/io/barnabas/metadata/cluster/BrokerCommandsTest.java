@@ -164,10 +164,10 @@ class BrokerCommandsTest {
 
   /**
    * Broker 1 alone has what is on its disk, comes with an empty one, and then with the first again,
-   * or with a copy of it from before. The disk may also have seen the next registration begin.
+   * or with a copy of it from before.
    */
   @ParameterizedTest
-  @CsvSource({"0, 1 isr 1 led by 1", "1, 1 isr 1 led by 1", "-1, 1 isr 1 olderFiles led by -"})
+  @CsvSource({"0, 1 isr 1 led by 1", "-1, 1 isr 1 olderFiles led by -"})
   void whoeverGetsItsDiskBackLeadsWhatIsOnItAsItWasLeft(long older, String after) {
     Uuid disk = new Uuid(5, 5);
     ClusterImage image = Partitions.cluster("faaa", "1 isr 1 led by -", Map.of());

@@ -46,6 +46,7 @@ public enum TaggedField {
       "BrokerRegistrationRequest, BrokerHeartbeatRequest",
       10_005,
       "the files were restored from a backup, and no newer ones exist"),
+  BEGUN_EPOCHS("BrokerRegistrationRequest", 10_006, "epochs that directories failed to record"),
   ISR_CAUSES("AlterPartitionRequest", 10_000, "why followers leave a partition's ISR"),
   REPLICA_VERSION(
       "AssignReplicasToDirsRequest",
