@@ -254,6 +254,8 @@ class JournalTest {
             for (int i = 1; i < 5; i++) {
               all.add(logs.openOrCreate(id(i), config()));
             }
+            // A log that has just been opened is fsynced in the background.
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             for (PartitionLog log : all) {
               log.append(batch("part"), AppendContext.unflushed(0, Origin.CLIENT));
             }
