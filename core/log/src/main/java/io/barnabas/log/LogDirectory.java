@@ -266,9 +266,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return epochs.unconfirmedRegistrations();
   }
 
-  /** Returns the latest registrations whose broker epochs this directory has recorded. */
-  public List<BrokerEpochs.Registration> confirmedRegistrations() {
-    return epochs.confirmedRegistrations();
+  /** Returns the broker epochs of these incarnations, as far as this directory remembers them. */
+  public List<Long> brokerEpochsOf(Set<Uuid> incarnations) {
+    return epochs.epochsOf(incarnations);
   }
 
   /**

@@ -5,7 +5,6 @@ import io.barnabas.control.membership.DirectoryUse;
 import io.barnabas.control.membership.RestoredFiles;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
-import io.barnabas.log.directory.BrokerEpochs;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -77,9 +76,7 @@ record UsedDirectories(
     Set<Uuid> begun = directory.unconfirmedRegistrations();
     Set<Long> begunEpochs =
         directories.all().stream()
-            .flatMap(each -> each.confirmedRegistrations().stream())
-            .filter(each -> begun.contains(each.incarnation()))
-            .map(BrokerEpochs.Registration::epoch)
+            .flatMap(each -> each.brokerEpochsOf(begun).stream())
             .collect(Collectors.toSet());
     return new DirectoryUse(directory.lastUsedBrokerEpoch(), begun, begunEpochs);
   }

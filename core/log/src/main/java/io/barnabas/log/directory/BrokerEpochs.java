@@ -59,7 +59,7 @@ public final class BrokerEpochs {
   private static final int MAX_REGISTRATIONS = 64;
 
   /** A registration that the controller has accepted, with the broker epoch that it assigned. */
-  public record Registration(Uuid incarnation, long epoch) {}
+  private record Registration(Uuid incarnation, long epoch) {}
 
   private final Disk disk;
   private final Path directory;
@@ -215,9 +215,12 @@ public final class BrokerEpochs {
     return List.copyOf(more.subList(Math.max(0, more.size() - MAX_REGISTRATIONS), more.size()));
   }
 
-  /** Returns the latest registrations whose broker epochs this directory has recorded. */
-  public List<Registration> confirmedRegistrations() {
-    return confirmedRegistrations;
+  /** Returns the broker epochs of these incarnations, as far as this directory remembers them. */
+  public List<Long> epochsOf(Set<Uuid> incarnations) {
+    return confirmedRegistrations.stream()
+        .filter(each -> incarnations.contains(each.incarnation()))
+        .map(Registration::epoch)
+        .toList();
   }
 
   /**
