@@ -235,7 +235,7 @@ groups:
       - alert: BarnabasHeapRefusesWork
         expr: |
           increase(barnabas_heap_share_refusals_total{job="barnabas",
-            share!~"lag_trends|segments|active_indexes|full_indexes|leader_epochs|compaction|remote_segments|mirrored_offsets|fetch_sessions|follower_sessions|stream_windows|mbeans"}[3m]) > 0
+            share!~"lag_trends|segments|active_indexes|full_indexes|leader_epochs|compaction|remote_segments|mirrored_offsets|fetch_sessions|follower_sessions|stream_windows|tail_cache|tls_buffers|mbeans"}[3m]) > 0
         for: 1m
         labels: {severity: warning, scope: cluster}
         annotations:
