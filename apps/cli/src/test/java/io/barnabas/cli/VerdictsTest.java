@@ -50,7 +50,8 @@ class VerdictsTest {
   @Test
   @Tag("soak")
   void aStoreThatDeniesListingsGetsNoBackup() throws Exception {
-    faults.denyInStore("list", "/_meta/");
+    // Without the list of the bucket's owners, nothing would be uploaded either.
+    faults.denyInStore("list", "/_meta/(?!owner-)");
     try (ServedNode node = startTiered()) {
       Terminal terminal = node.terminal();
       TieringCommandsTest.upload(node, directory, "t", 0);
@@ -200,10 +201,15 @@ class VerdictsTest {
   void strayFoldersAreShownUntilTheyAreRemoved() throws Exception {
     try (SmallCluster cluster = SmallCluster.start(directory)) {
       Terminal terminal = cluster.terminal();
-      terminal.output("topics create gone --replicas 2");
-      terminal.output(produce("gone"));
+      terminal.output("topics create t --replicas 2");
+      terminal.output(produce("t"));
       cluster.stopSecond();
-      terminal.output("topics delete gone");
+      // Nothing proves that a copy under another name is unneeded, so the node keeps it.
+      Path replica = directory.resolve("node-2/t-0");
+      Path copy = Files.createDirectory(replica.resolveSibling("copy-0"));
+      for (String file : List.of("partition.metadata", "00000000000000000000.log")) {
+        Files.copy(replica.resolve(file), copy.resolve(file));
+      }
       cluster.startSecond();
 
       terminal.await(3, EXPLAIN, "STRAY_FOLDERS", "on node 2 has 1 stray folder");
