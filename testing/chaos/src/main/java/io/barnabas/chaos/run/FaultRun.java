@@ -122,16 +122,24 @@ public final class FaultRun {
       Nemesis nemesis = new Nemesis(cluster, site, admin, work, topics());
       ClientThreads clients = startClients();
       long beginMs;
+      Optional<Finalization> finalization = Optional.empty();
       try {
         everything.ifPresent(each -> each.start(clients));
         if (plan.finalizesUpgrade()) {
-          clients.start(new Finalization(admin, work, WARM_UP_MS + plan.seconds() * 1_000L / 2));
+          finalization =
+              Optional.of(new Finalization(admin, work, WARM_UP_MS + plan.seconds() * 1_000L / 2));
+          clients.start(finalization.get());
         }
         beginMs = strikeAndHeal(nemesis);
       } finally {
         clients.stop();
       }
       long endMs = work.acks().nowMs();
+      if (finalization.isPresent()) {
+        for (int id : cluster.ids()) {
+          finalization.get().deleteEarlierStrays(cluster.node(id).dataDirectory());
+        }
+      }
       work.acks().finish();
       judge(admin, everything);
       List<Transaction> ended = transactions.map(TransactionRun::transactions).orElse(List.of());
