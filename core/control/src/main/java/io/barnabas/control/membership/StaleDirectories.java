@@ -83,9 +83,9 @@ final class StaleDirectories {
   }
 
   /**
-   * Returns the broker epoch of a directory's last use. A directory that failed before it recorded
-   * an epoch holds nothing of that epoch, so it counts as used then. That applies only if the
-   * registration listed the directory, because otherwise no controller has checked its age.
+   * Returns the broker epoch of a directory's last use. If the directory failed during a
+   * registration, the broker stored nothing in it afterwards, so it is current for that epoch. The
+   * registration must have listed it, because only then has the controller checked its age.
    */
   private static long lastEpoch(Uuid directory, DirectoryUse use, BrokerImage broker) {
     OptionalLong listed = lastListedEpoch(directory, broker);

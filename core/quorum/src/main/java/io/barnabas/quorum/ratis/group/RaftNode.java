@@ -405,7 +405,10 @@ public final class RaftNode {
     return current != null && current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
   }
 
-  /** Returns whether entries are not fsynced yet, whether a leader sent them or this node led. */
+  /**
+   * Returns whether any entry is not fsynced yet. That includes the entries that this node appended
+   * while it was the leader.
+   */
   public boolean hasUnflushedEntries() {
     RaftServer.Division current = division;
     return current != null

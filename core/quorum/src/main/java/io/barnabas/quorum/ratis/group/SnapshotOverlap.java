@@ -9,8 +9,8 @@ import org.apache.ratis.util.ProtoUtils;
 /**
  * Prepares a follower's log for a leader's snapshot that the log already reaches. A leader sends
  * such a snapshot to a member that joins, and repeats a slow one. Ratis (3.3.0) assumes that the
- * log ends before any snapshot that the follower has not committed. If it does not, the next append
- * fails the log for good, and entries that the snapshot contradicts stay in it.
+ * log ends before any snapshot that the follower has not committed. If the log is longer, its next
+ * append fails and stops it for good, or it keeps entries that the snapshot contradicts.
  */
 final class SnapshotOverlap {
   private SnapshotOverlap() {}
