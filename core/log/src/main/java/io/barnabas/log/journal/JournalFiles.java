@@ -147,6 +147,14 @@ final class JournalFiles {
         && !beginsWithRound(disk, directory.resolve(SPENT), journalId(written.get()));
   }
 
+  /** Durably renames one of the journal's files to the marker, and returns its former path. */
+  private static Path markAsSpent(Disk disk, Path directory, List<Path> files) throws IOException {
+    Path marked = findWrittenFile(disk, directory).orElse(files.getFirst());
+    disk.rename(marked, directory.resolve(SPENT));
+    disk.fsyncDirectory(directory);
+    return marked;
+  }
+
   /** Returns a file of the checkpoint's journal that begins with a round. */
   private static Optional<Path> findWrittenFile(Disk disk, Path directory) throws IOException {
     JournalCheckpoint current =
@@ -225,8 +233,7 @@ final class JournalFiles {
     if (!replayed.isEmpty()) {
       // The journal is first marked as spent. Otherwise a crash could leave old entries without the
       // later markers that invalidate them.
-      disk.rename(findWrittenFile(disk, directory).orElse(replayed.getFirst()), spent);
-      disk.fsyncDirectory(directory);
+      var _ = markAsSpent(disk, directory, replayed);
     }
     List<Path> gone = new ArrayList<>(listAll(disk, directory));
     disk.list(directory).stream()
@@ -282,12 +289,14 @@ final class JournalFiles {
     }
     aside.createFolder();
     // The journal is first marked as spent, so that a crash cannot leave only some of its files to
-    // be replayed. The files move in order, because a journal with its first file counts as whole.
-    disk.openForAppend(directory.resolve(SPENT)).close();
-    disk.fsyncDirectory(directory);
+    // be replayed. The file that serves as the marker therefore moves last.
+    Path marked = markAsSpent(disk, directory, replayed);
     for (Path file : replayed) {
-      aside.moveDurably(file);
+      if (!file.equals(marked)) {
+        aside.moveDurably(file, file);
+      }
     }
+    aside.moveDurably(directory.resolve(SPENT), marked);
     aside.finish();
   }
 

@@ -213,9 +213,13 @@ public final class SetAsideFiles {
     disk.rename(file, folder.resolve(file.getFileName()));
   }
 
-  /** Moves a file so that no later change can reach the disk before this one. */
-  public void moveDurably(Path file) throws IOException {
-    move(file);
+  /**
+   * Moves a file so that no later change can reach the disk before this one.
+   *
+   * @param original the path whose file name it gets in the set-aside folder
+   */
+  public void moveDurably(Path file, Path original) throws IOException {
+    disk.rename(file, folder.resolve(original.getFileName()));
     disk.fsyncDirectory(folder);
     disk.fsyncDirectory(file.resolveSibling(""));
   }
