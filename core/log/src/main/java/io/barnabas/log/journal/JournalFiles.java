@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -137,42 +138,55 @@ final class JournalFiles {
 
   /**
    * Returns whether the marker belongs to an earlier journal, and was left here by a copy of the
-   * data directory. A removal makes the marker from a file that begins with a round, so a marker
-   * without a round of the current journal cannot be its own. A journal without any round has
-   * nothing to replay, and counts as spent.
+   * data directory. A removal makes the marker from a file that begins with a round, and that round
+   * names its journal. Earlier releases also made markers without a round. Such a marker is a
+   * leftover only if the current journal still has all its files.
    */
   private static boolean isMarkerOfEarlierJournal(Disk disk, Path directory) throws IOException {
-    Optional<Path> written = findWrittenFile(disk, directory);
-    return written.isPresent()
-        && !beginsWithRound(disk, directory.resolve(SPENT), journalId(written.get()));
+    JournalCheckpoint current = readCheckpoint(disk, directory);
+    if (findWrittenFile(disk, directory, current).isEmpty()) {
+      // The removal has taken the last file with rounds, or there was nothing to replay.
+      return false;
+    }
+    OptionalLong marked = journalIdOfFirstRound(disk, directory.resolve(SPENT));
+    if (marked.isPresent()) {
+      return marked.getAsLong() != current.journalId();
+    }
+    long files = listAll(disk, directory).stream().filter(current::describesFile).count();
+    return files + listEmptiedFiles(disk, directory).size() >= current.files();
   }
 
   /** Durably renames one of the journal's files to the marker, and returns its former path. */
   private static Path markAsSpent(Disk disk, Path directory, List<Path> files) throws IOException {
-    Path marked = findWrittenFile(disk, directory).orElse(files.getFirst());
+    Path marked =
+        findWrittenFile(disk, directory, readCheckpoint(disk, directory)).orElse(files.getFirst());
     disk.rename(marked, directory.resolve(SPENT));
     disk.fsyncDirectory(directory);
     return marked;
   }
 
+  private static JournalCheckpoint readCheckpoint(Disk disk, Path directory) throws IOException {
+    return JournalCheckpoint.read(disk, directory).orElse(JournalCheckpoint.NO_JOURNAL);
+  }
+
   /** Returns a file of the checkpoint's journal that begins with a round. */
-  private static Optional<Path> findWrittenFile(Disk disk, Path directory) throws IOException {
-    JournalCheckpoint current =
-        JournalCheckpoint.read(disk, directory).orElse(JournalCheckpoint.NO_JOURNAL);
+  private static Optional<Path> findWrittenFile(
+      Disk disk, Path directory, JournalCheckpoint current) throws IOException {
     for (Path file : listAll(disk, directory)) {
-      if (current.describesFile(file) && beginsWithRound(disk, file, current.journalId())) {
+      if (current.describesFile(file)
+          && journalIdOfFirstRound(disk, file).equals(OptionalLong.of(current.journalId()))) {
         return Optional.of(file);
       }
     }
     return Optional.empty();
   }
 
-  private static boolean beginsWithRound(Disk disk, Path file, long journalId) throws IOException {
+  private static OptionalLong journalIdOfFirstRound(Disk disk, Path file) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(JournalRound.HEADER_BYTES);
     try (DiskFile opened = disk.openForRead(file)) {
       opened.read(header, 0);
     }
-    return RoundHeader.isHeader(header.clear(), 0, journalId);
+    return RoundHeader.journalIdAt(header.clear(), 0);
   }
 
   /**

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The header of a journal round that was read and matches its checksum. {@link JournalRound}
@@ -71,9 +72,15 @@ record RoundHeader(
     return newest;
   }
 
-  static boolean isHeader(ByteBuffer content, int position, long journalId) {
+  /** Returns the journal ID in the header at a position. Empty if no header begins there. */
+  static OptionalLong journalIdAt(ByteBuffer content, int position) {
     return content.getInt(position) == JournalRound.MAGIC
-        && content.getLong(position + 16) == journalId;
+        ? OptionalLong.of(content.getLong(position + 16))
+        : OptionalLong.empty();
+  }
+
+  private static boolean isHeader(ByteBuffer content, int position, long journalId) {
+    return journalIdAt(content, position).equals(OptionalLong.of(journalId));
   }
 
   /**
