@@ -142,4 +142,17 @@ class JournalRemovalTest {
     disk.corrupt(marker, JOURNAL_ID_AT, 1);
     assertThat(valuesAfterStart(OTHER)).hasSize(ROUNDS_IN_A_FILE - 1);
   }
+
+  /** A copy has left a marker, and no file of the current journal begins with an intact round. */
+  @Test
+  void aLeftoverMarkerDoesNotHideCorruption() throws IOException {
+    for (JournalRounds.Round round : truncateAcrossTwoFiles(0)) {
+      if (round.position() == 0) {
+        round.flip(disk, 0);
+      }
+    }
+    disk.openForAppend(DIRECTORY.resolve("journal.spent")).close();
+    assertThat(valuesAfterStart(ID)).containsExactly("value-0", REPLACEMENT);
+    assertThat(disk.list(DIRECTORY).toString()).contains("-damaged");
+  }
 }

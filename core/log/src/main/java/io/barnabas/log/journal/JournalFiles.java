@@ -138,47 +138,44 @@ final class JournalFiles {
 
   /**
    * Returns whether the marker belongs to an earlier journal, and was left here by a copy of the
-   * data directory. A removal makes the marker from a file that begins with a round, and that round
-   * names its journal. Earlier releases also made markers without a round. Such a marker is a
-   * leftover only if the current journal still has all its files.
+   * data directory. The marker was a journal file, so its first round names its journal. A marker
+   * without a round, which release 0.4 often made, is a leftover only if the current journal still
+   * has all its files.
    */
   private static boolean isMarkerOfEarlierJournal(Disk disk, Path directory) throws IOException {
     JournalCheckpoint current = readCheckpoint(disk, directory);
-    if (findWrittenFile(disk, directory, current).isEmpty()) {
-      // The removal has taken the last file with rounds, or there was nothing to replay.
+    long files = listAll(disk, directory).stream().filter(current::describesFile).count();
+    if (files == 0) {
       return false;
     }
     OptionalLong marked = journalIdOfFirstRound(disk, directory.resolve(SPENT));
-    if (marked.isPresent()) {
-      return marked.getAsLong() != current.journalId();
-    }
-    long files = listAll(disk, directory).stream().filter(current::describesFile).count();
-    return files + listEmptiedFiles(disk, directory).size() >= current.files();
+    return marked.isPresent()
+        ? marked.getAsLong() != current.journalId()
+        : files + listEmptiedFiles(disk, directory).size() >= current.files();
   }
 
   /** Durably renames one of the journal's files to the marker, and returns its former path. */
   private static Path markAsSpent(Disk disk, Path directory, List<Path> files) throws IOException {
-    Path marked =
-        findWrittenFile(disk, directory, readCheckpoint(disk, directory)).orElse(files.getFirst());
+    Path marked = chooseMarker(disk, readCheckpoint(disk, directory), files);
     disk.rename(marked, directory.resolve(SPENT));
     disk.fsyncDirectory(directory);
     return marked;
   }
 
-  private static JournalCheckpoint readCheckpoint(Disk disk, Path directory) throws IOException {
-    return JournalCheckpoint.read(disk, directory).orElse(JournalCheckpoint.NO_JOURNAL);
-  }
-
-  /** Returns a file of the checkpoint's journal that begins with a round. */
-  private static Optional<Path> findWrittenFile(
-      Disk disk, Path directory, JournalCheckpoint current) throws IOException {
-    for (Path file : listAll(disk, directory)) {
-      if (current.describesFile(file)
-          && journalIdOfFirstRound(disk, file).equals(OptionalLong.of(current.journalId()))) {
-        return Optional.of(file);
+  /** Prefers a file of the current journal, and among those one that begins with a round. */
+  private static Path chooseMarker(Disk disk, JournalCheckpoint current, List<Path> files)
+      throws IOException {
+    List<Path> own = files.stream().filter(current::describesFile).toList();
+    for (Path file : own) {
+      if (journalIdOfFirstRound(disk, file).equals(OptionalLong.of(current.journalId()))) {
+        return file;
       }
     }
-    return Optional.empty();
+    return (own.isEmpty() ? files : own).getFirst();
+  }
+
+  private static JournalCheckpoint readCheckpoint(Disk disk, Path directory) throws IOException {
+    return JournalCheckpoint.read(disk, directory).orElse(JournalCheckpoint.NO_JOURNAL);
   }
 
   private static OptionalLong journalIdOfFirstRound(Disk disk, Path file) throws IOException {
