@@ -83,9 +83,10 @@ final class StaleDirectories {
   }
 
   /**
-   * Returns the broker epoch of a directory's last use. If the directory failed during a
-   * registration, the broker stored nothing in it afterwards, so it is current for that epoch. The
-   * registration must have listed it, because only then has the controller checked its age.
+   * Returns the broker epoch of a directory's last use. A directory that has recorded only the
+   * beginning of a registration has failed during it, so it counts as current for that epoch. A
+   * copy from that moment looks the same, like any later copy. The registration must have listed
+   * the directory, because only then has the controller checked its age.
    */
   private static long lastEpoch(Uuid directory, DirectoryUse use, BrokerImage broker) {
     OptionalLong listed = lastListedEpoch(directory, broker);

@@ -24,10 +24,11 @@ import org.slf4j.LoggerFactory;
  * epoch under which the directory was last used. Kafka's clean shutdown marker exists only after a
  * clean shutdown, and has the epoch at that time.
  *
- * <p>These epochs reveal a copy of the directory from before the broker's newest registration, but
- * not a later copy. A broker can die before it learns that it was registered, so {@code
- * broker.epoch} also lists the registrations that were begun. It lists the epochs of the latest
- * confirmed ones too, on behalf of another directory that failed before it could record its epoch.
+ * <p>These epochs reveal a copy of the directory from before the broker began its last registration
+ * with it, but not a later copy. A broker can die before it learns that it was registered, so
+ * {@code broker.epoch} also lists the registrations that were begun. It lists the epochs of the
+ * latest confirmed ones too, on behalf of another directory that failed before it could record its
+ * epoch.
  */
 public final class BrokerEpochs {
   static final long NONE = -1;
