@@ -286,7 +286,9 @@ interface GroupSituations {
     situation.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(7))).all().get();
     Explanation explanation = situation.explain(GroupProblem.OFFSET_OUT_OF_RANGE, "group", name);
 
-    assertThat(problems(explanation)).containsExactly("NO_MEMBERS", "OFFSET_OUT_OF_RANGE");
+    assertThat(problems(explanation)).containsExactly("OFFSET_OUT_OF_RANGE");
+    // The member has only just left, so its absence is a note.
+    assertThat(finding(explanation, GroupProblem.NO_MEMBERS).isProblem()).isFalse();
     assertThat(finding(explanation, GroupProblem.OFFSET_OUT_OF_RANGE).what())
         .contains("5 offsets in moved-reader-0");
     Finding reset = finding(explanation, GroupProblem.OFFSETS_RESET);
