@@ -200,6 +200,8 @@ class KerberosClusterTest {
       access.createTopic(new NewTopic(TOPIC, NODES, (short) NODES));
       try (var producer = access.producer(Map.of())) {
         writeUntil(producer, "each node has a session", () -> true);
+        // A node may need a new connection to forward this request, so it comes before the outage.
+        BrokerProcess follower = cluster.node(activeController(operator) % NODES + 1);
 
         kdc.stop();
         writePastTheTicketsExpiry(producer);
@@ -208,7 +210,6 @@ class KerberosClusterTest {
             () -> run("explain cluster", operator).output().contains("The ticket expired at"));
         assertThat(run("explain cluster", operator).output())
             .contains(RENEWAL_FAILS, "no KDC responds");
-        BrokerProcess follower = cluster.node(activeController(operator) % NODES + 1);
         follower.kill();
         follower.relaunch();
         Until.holds(

@@ -238,7 +238,7 @@ class SecurityPagesTest {
 
     browser.click("Create user");
     browser.fill("User", SecuredNode.SUPER_USER);
-    savePassword(SecuredNode.PASSWORD, "alice is created");
+    savePassword(SecuredNode.PASSWORD, "alice will be created");
     isRefusedWithoutForce("DELETE users?user=alice");
     browser.click("Delete alice");
     browser.fill("Type alice to confirm", "alice");
