@@ -194,7 +194,7 @@ class OwnDirectoriesTest {
   void oneOfANewerRelease(Path directory) throws IOException {
     Path meta = directory.resolve(META);
     String old = new String(disk.content(meta), StandardCharsets.UTF_8);
-    write(meta, old.replace("barnabas.format=1", "barnabas.format=3"));
+    write(meta, old.replaceAll("(barnabas.format|version)=1", "$1=3"));
     isRefused(directory + " was written by a newer release of Barnabas", Map.of());
   }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
@@ -94,6 +95,10 @@ record MetaProperties(
     }
     int number = Integer.parseInt(format);
     if (number > JOURNALLED) {
+      // A newer release raises the version too, so a format that has risen alone is corrupt.
+      if (List.of(version(PLAIN), version(JOURNALLED)).contains(get(path, properties, "version"))) {
+        throw damaged(path, "its %s does not match its version".formatted(FORMAT_NAME), null);
+      }
       throw new UnusableDirectoryException(
           ("%s was written by a newer release of Barnabas, in data format %s; this one reads"
                   + " formats up to %s; start the newer release")

@@ -109,6 +109,14 @@ class DirectoryIdentityTest {
   }
 
   @Test
+  void aFormatThatHasRisenWithoutTheVersionIsCorrupt() throws IOException {
+    write("barnabas.format=3\ndirectory.id=aKxjjaLtSgyKieJUXnpxJQ\nnode.id=1\nversion=2\n");
+    assertThatThrownBy(() -> establish(1, Optional.empty()))
+        .rootCause()
+        .hasMessageContaining("meta.properties cannot be used: its barnabas.format does not match");
+  }
+
+  @Test
   void aDirectoryWithAJournalIsRefusedByTheFirstReleasesUntilItIsGone() throws IOException {
     String old = "cluster.id=abc\ndirectory.id=aKxjjaLtSgyKieJUXnpxJQ\nnode.id=1\n";
     write("barnabas.format=1\n" + old + "version=1\n");
