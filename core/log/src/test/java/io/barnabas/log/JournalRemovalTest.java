@@ -28,7 +28,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A crash interrupts the removal of a journal. The next startup must replay all of its files or
@@ -98,10 +98,27 @@ class JournalRemovalTest {
     return values;
   }
 
+  private List<String> filesSetAside() throws IOException {
+    List<String> names = new ArrayList<>();
+    for (Path folder : disk.list(DIRECTORY)) {
+      if (folder.toString().endsWith("-damaged")) {
+        disk.list(DIRECTORY.resolve(folder)).forEach(name -> names.add(name.toString()));
+      }
+    }
+    return names;
+  }
+
   /** A corrupt journal is set aside, and any other is deleted. */
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aCrashAtAnyDiskOperationKeepsTheReplacement(boolean isCorrupt) throws IOException {
+  @EnumSource
+  void aCrashAtAnyDiskOperationKeepsTheReplacement(CrashMode mode) throws IOException {
+    crashAtEachDiskOperation(mode, /* isCorrupt= */ false);
+    crashAtEachDiskOperation(mode, /* isCorrupt= */ true);
+    assertThat(filesSetAside()).filteredOn(name -> name.matches("journal\\.\\w+\\.\\d")).hasSize(3);
+  }
+
+  /** Leaves the disk of the last startup, which no crash has interrupted. */
+  private void crashAtEachDiskOperation(CrashMode mode, boolean isCorrupt) throws IOException {
     // The journal uses its files in turn, so the truncation is once in a file with a lower number.
     for (int earlierFiles = 0; earlierFiles < 3; earlierFiles++) {
       RunEnd end = RunEnd.CRASHED;
@@ -110,14 +127,16 @@ class JournalRemovalTest {
         if (isCorrupt) {
           newestFirst.get(3).flip(disk, BIT_OF_AN_ENTRY);
         }
-        disk.crashAtOperation(disk.operations() + at, CrashMode.KEEP_ALL);
+        disk.crashAtOperation(disk.operations() + at, mode);
         end = live((_, _) -> {});
-        disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
+        disk.crashAtOperation(-1, mode);
         assertThat(valuesAfterStart(ID))
             .as("after %s files, with a crash at operation %s", earlierFiles, at)
             .containsExactly("value-0", REPLACEMENT);
+        if (!isCorrupt) {
+          assertThat(filesSetAside()).isEmpty();
+        }
       }
-      assertThat(disk.list(DIRECTORY).toString().contains("-damaged")).isEqualTo(isCorrupt);
     }
   }
 
@@ -141,6 +160,48 @@ class JournalRemovalTest {
     }
     disk.corrupt(marker, JOURNAL_ID_AT, 1);
     assertThat(valuesAfterStart(OTHER)).hasSize(ROUNDS_IN_A_FILE - 1);
+    assertThat(filesSetAside())
+        .contains(written.getFileName().toString())
+        .doesNotContain("journal.spent");
+  }
+
+  /** What a data directory lacks besides having a leftover marker. */
+  enum Loss {
+    UNUSED_FILES,
+    ALL_FILES,
+    CHECKPOINT
+  }
+
+  /** These states look like an interrupted removal, so the journal is not replayed. */
+  @ParameterizedTest
+  @EnumSource
+  void aLeftoverMarkerDoesNotHideThatRecordsMayBeMissing(Loss loss) throws IOException {
+    live((world, logs) -> {
+      fill(logs.openOrCreate(ID, config()), 1);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      append(logs.openOrCreate(ID, config()), "journalled");
+      // The journal's checkpoint names the round within this time.
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(10));
+      world.crash(CrashMode.LOSE_UNFLUSHED);
+    });
+    Path written = JournalRounds.in(disk, DIRECTORY).getLast().file();
+    for (Path name : disk.list(DIRECTORY)) {
+      boolean isLost =
+          switch (loss) {
+            case UNUSED_FILES -> name.toString().startsWith("journal.") && !written.endsWith(name);
+            case ALL_FILES -> name.toString().startsWith("journal.");
+            case CHECKPOINT -> name.toString().equals("write-ahead-checkpoint");
+          };
+      if (isLost) {
+        disk.delete(DIRECTORY.resolve(name));
+      }
+    }
+    disk.openForAppend(DIRECTORY.resolve("journal.spent")).close();
+
+    // An empty result means that any topic may lack records.
+    live((_, logs) -> assertThat(logs.deferredFsyncTopics()).isEmpty());
+    assertThat(filesSetAside().contains(written.getFileName().toString()))
+        .isEqualTo(loss != Loss.ALL_FILES);
   }
 
   /** A copy has left a marker, and no file of the current journal begins with an intact round. */

@@ -85,8 +85,8 @@ final class StaleDirectories {
   /**
    * Returns the broker epoch of a directory's last use. A directory that has recorded only the
    * beginning of a registration has failed during it, so it counts as current for that epoch. A
-   * copy from that moment looks the same, like any later copy. The registration must have listed
-   * the directory, because only then has the controller checked its age.
+   * copy made at or after that moment cannot be detected. The registration must have listed the
+   * directory, because only then has the controller checked its age.
    */
   private static long lastEpoch(Uuid directory, DirectoryUse use, BrokerImage broker) {
     OptionalLong listed = lastListedEpoch(directory, broker);

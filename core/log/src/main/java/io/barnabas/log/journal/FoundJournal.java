@@ -30,7 +30,7 @@ record FoundJournal(
   static FoundJournal findIn(Disk disk, Path directory, JournalMarker.State mark)
       throws IOException {
     if (JournalFiles.isSpent(disk, directory)) {
-      return withoutFiles(/* isMixed= */ false);
+      return withoutFiles(JournalFiles.hasRoundsOfUnmarkedJournal(disk, directory));
     }
     // The checkpoint is read first, so that a running node's files contain everything that it
     // names.

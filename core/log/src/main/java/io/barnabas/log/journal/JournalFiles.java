@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -138,20 +140,39 @@ final class JournalFiles {
 
   /**
    * Returns whether the marker belongs to an earlier journal, and was left here by a copy of the
-   * data directory. The marker was a journal file, so its first round names its journal. A marker
-   * without a round, which release 0.4 often made, is a leftover only if the current journal still
-   * has all its files.
+   * data directory. The marker's first round names its journal. A marker has no round if it was an
+   * unwritten or corrupt file, or if release 0.4 created it empty. It then counts as a leftover
+   * only if the current journal still has all its files.
    */
   private static boolean isMarkerOfEarlierJournal(Disk disk, Path directory) throws IOException {
     JournalCheckpoint current = readCheckpoint(disk, directory);
     long files = listAll(disk, directory).stream().filter(current::describesFile).count();
     if (files == 0) {
+      // Whatever remains may be a part of the files whose removal the marker began.
       return false;
     }
     OptionalLong marked = journalIdOfFirstRound(disk, directory.resolve(SPENT));
     return marked.isPresent()
         ? marked.getAsLong() != current.journalId()
         : files + listEmptiedFiles(disk, directory).size() >= current.files();
+  }
+
+  /**
+   * Returns whether a directory whose journal {@linkplain #isSpent is spent} has rounds that the
+   * marker does not vouch for. The marker may then be a leftover, and those rounds may never have
+   * been replayed.
+   */
+  static boolean hasRoundsOfUnmarkedJournal(Disk disk, Path directory) throws IOException {
+    Set<Long> journalsWithRounds = new HashSet<>();
+    JournalCheckpoint current = readCheckpoint(disk, directory);
+    if (current.newestRound() > 0) {
+      journalsWithRounds.add(current.journalId());
+    }
+    for (Path file : listAll(disk, directory)) {
+      journalIdOfFirstRound(disk, file).ifPresent(journalsWithRounds::add);
+    }
+    journalIdOfFirstRound(disk, directory.resolve(SPENT)).ifPresent(journalsWithRounds::remove);
+    return !journalsWithRounds.isEmpty();
   }
 
   /** Durably renames one of the journal's files to the marker, and returns its former path. */
@@ -294,20 +315,21 @@ final class JournalFiles {
    * afterwards.
    */
   static void setAside(Disk disk, Path directory, SetAsideFiles aside) throws IOException {
-    List<Path> replayed = listFilesToReplay(disk, directory);
-    if (replayed.isEmpty()) {
+    List<Path> files = listAll(disk, directory);
+    if (files.isEmpty()) {
       return;
     }
     aside.createFolder();
     // The journal is first marked as spent, so that a crash cannot leave only some of its files to
     // be replayed. The file that serves as the marker therefore moves last.
-    Path marked = markAsSpent(disk, directory, replayed);
-    for (Path file : replayed) {
+    Path spent = directory.resolve(SPENT);
+    Path marked = isSpent(disk, directory) ? spent : markAsSpent(disk, directory, files);
+    for (Path file : files) {
       if (!file.equals(marked)) {
         aside.moveDurably(file, file);
       }
     }
-    aside.moveDurably(directory.resolve(SPENT), marked);
+    aside.moveDurably(spent, marked);
     aside.finish();
   }
 
