@@ -3,7 +3,7 @@
 #   docker build --tag barnabas --file image/Dockerfile .   in the unpacked archive that has its own Java runtime
 
 # packaging/release gives /release and /libs as a build context of this name, so that this stage does not run.
-FROM maven:3-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 ARG REVISION=unknown
 WORKDIR /source
 COPY . .

@@ -52,13 +52,11 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <kafka.version>4.4.0</kafka.version>
-    <!-- The release of Connect, MirrorMaker 2 and Streams that the tests drive: the last one with all of their jars. -->
-    <kafka.frameworks.version>4.3.1</kafka.frameworks.version>
     <ratis.version>3.3.0</ratis.version>
     <zookeeper.version>3.10.0</zookeeper.version>
     <dropwizard.version>4.2.40</dropwizard.version>
     <jackson.version>2.23.1</jackson.version>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <jose4j.version>0.9.7</jose4j.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.9</re2j.version>
@@ -91,7 +89,7 @@
     <!-- Set by modules whose tests need more of the JVM than the default. -->
     <test.jvm.args/>
     <!-- JVMs that test at the same time. -->
-    <test.forks>1</test.forks>
+    <test.forks>2</test.forks>
     <!-- The default tier's JVMs end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- For longer runs. With less inlining, the optimizing compiler does less than half of its work. -->
@@ -583,67 +581,9 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- To spread test classes over several JVMs, Surefire loads them into Maven's own first, which an older one cannot do. -->
-    <profile>
-      <id>several-test-jvms</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <test.forks>2</test.forks>
-      </properties>
-    </profile>
-    <!-- Maven may itself run on an older Java: the JDK that ./barnabas would use then compiles and tests. -->
-    <profile>
-      <id>jdk-of-its-own</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>find-jdk</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <exportAntProperties>true</exportAntProperties>
-                  <target>
-                    <exec executable="${maven.multiModuleProjectDirectory}/packaging/find-jdk" outputproperty="jdk.home" errorproperty="jdk.error" resultproperty="jdk.status"/>
-                    <fail message="${jdk.error}">
-                      <condition>
-                        <isfailure code="${jdk.status}"/>
-                      </condition>
-                    </fail>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>true</fork>
-              <executable>${jdk.home}/bin/javac</executable>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <jvm>${jdk.home}/bin/java</jvm>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 
   <build>
-    <!-- Later versions of the plugins surefire, exec, flatten and source need Maven 3.9, and Debian 12 has 3.8. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -673,7 +613,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <!-- The bill of materials, for packaging/release. Modules that do not ship are left out, with their libraries. -->
         <plugin>
@@ -690,6 +630,31 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>versions</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>Barnabas needs Maven 3.10 or newer, and this is Maven ${maven.version}. Install a newer one.</message>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>25</version>
+                  <message>Barnabas needs JDK 25 or newer, and Maven runs on Java ${java.version}. Set JAVA_HOME to a newer JDK.</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Jars keep the permissions of their files. Those must not depend on the umask, so that a commit always makes the same bytes. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -751,16 +716,11 @@
         <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
-          <!-- The arguments that begin with -J are for a forked compiler. .mvn/jvm.config has them for Maven's own JVM. -->
-          <compilerArgs>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-          </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- The simulated world needs the first two options; its package-info says why. -->
           <argLine>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.jit} ${test.pages} -Duser.language=${test.language} -Djava.io.tmpdir=${test.tmpdir} ${test.jvm.args}</argLine>

@@ -114,7 +114,7 @@ jobs:
           distribution: temurin
           java-version: 25
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq debootstrap debian-archive-keyring podman
-      - run: packaging/release "${GITHUB_REF_NAME#v}"
+      - run: . .ci/install-maven && packaging/release "${GITHUB_REF_NAME#v}"
         env:
           BARNABAS_URL: ${{ github.server_url }}/${{ github.repository }}
       # A maintainer adds the notes, and publishes the draft.

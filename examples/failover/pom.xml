@@ -9,6 +9,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <barnabas.version>0.5.0-SNAPSHOT</barnabas.version>
     <kafka.version>4.4.0</kafka.version>
+    <example.junit.version>6.1.3</example.junit.version>
   </properties>
   <dependencies>
     <dependency>
@@ -25,7 +26,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.5</version>
+      <version>${example.junit.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -41,7 +42,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

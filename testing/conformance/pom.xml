@@ -12,6 +12,8 @@
   <properties>
     <!-- In every tier: the test JVMs are only clients, and would spend more on compiling than it saves. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- These tests wait for their processes much of the time. -->
+    <test.forks>3</test.forks>
     <strimzi.version>0.18.1</strimzi.version>
   </properties>
   <dependencies>
@@ -286,16 +288,6 @@
     </plugins>
   </build>
   <profiles>
-    <!-- These tests wait for their processes much of the time. -->
-    <profile>
-      <id>several-test-jvms</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <test.forks>3</test.forks>
-      </properties>
-    </profile>
     <profile>
       <id>soak</id>
       <properties>

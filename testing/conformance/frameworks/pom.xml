@@ -9,38 +9,29 @@
   </parent>
   <artifactId>barnabas-frameworks</artifactId>
   <name>Barnabas: frameworks of others</name>
-  <!-- Kafka Connect, MirrorMaker 2 and Kafka Streams with the libraries of their own release, run as processes by tests of conformance. -->
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>org.apache.kafka</groupId>
-        <artifactId>kafka-clients</artifactId>
-        <version>${kafka.frameworks.version}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
+  <!-- Kafka Connect, MirrorMaker 2 and Kafka Streams with a class path of their own. Tests of conformance run them as processes. -->
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
-      <version>${kafka.frameworks.version}</version>
+      <version>${kafka.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
-      <version>${kafka.frameworks.version}</version>
+      <version>${kafka.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-file</artifactId>
-      <version>${kafka.frameworks.version}</version>
+      <version>${kafka.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-mirror</artifactId>
-      <version>${kafka.frameworks.version}</version>
+      <version>${kafka.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
