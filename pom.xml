@@ -52,6 +52,7 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <kafka.version>4.4.0</kafka.version>
+    <!-- With 3.3.1 a full disk can keep a node from starting; see "Ratis workarounds" in docs/internals/quorum.md. -->
     <ratis.version>3.3.0</ratis.version>
     <zookeeper.version>3.10.0</zookeeper.version>
     <dropwizard.version>4.2.40</dropwizard.version>

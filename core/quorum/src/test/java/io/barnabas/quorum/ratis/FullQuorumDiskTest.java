@@ -35,9 +35,7 @@ class FullQuorumDiskTest {
       nodes.commit("before");
       int leader = nodes.awaitActive();
       int victim = leader % 3 + 1;
-      Path directory = nodes.directory(victim);
-      Path group = ClusterFile.read(directory).orElseThrow().raftDirectory(directory);
-      Files.createSymbolicLink(group.resolve("current/raft-meta.tmp"), FULL);
+      Files.createSymbolicLink(current(nodes, victim).resolve("raft-meta.tmp"), FULL);
       Object before = nodes.get(victim).quorum().node().division();
 
       nodes.stop(leader);
@@ -47,6 +45,37 @@ class FullQuorumDiskTest {
       nodes.commit("after");
 
       await(nodes, victim, () -> nodes.get(victim).witness().seen().entries().size() == 3);
+    }
+  }
+
+  /** A full disk leaves each file empty that Ratis replaces. */
+  @Test
+  void aVoterStartsWithAnEmptyFileOfMembers() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
+      nodes.start(1);
+      nodes.commit("before");
+      nodes.stop(1);
+      Files.write(current(nodes, 1).resolve("raft-meta.conf"), new byte[0]);
+
+      nodes.start(1);
+      nodes.commit("after");
+
+      assertThat(nodes.get(1).witness().seen().entries()).containsExactly("before", "after");
+    }
+  }
+
+  /** Ratis rewrites that file for each configuration entry. A folder makes every attempt fail. */
+  @Test
+  void aVoterThatCannotWriteItsFileOfMembersReplaysItsLog() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
+      nodes.start(1);
+      nodes.commit("before");
+      nodes.stop(1);
+      Files.createDirectory(current(nodes, 1).resolve("raft-meta.conf.tmp"));
+
+      nodes.start(1);
+
+      await(nodes, 1, () -> nodes.get(1).witness().seen().entries().contains("before"));
     }
   }
 
@@ -81,6 +110,11 @@ class FullQuorumDiskTest {
           .singleElement()
           .satisfies(failure -> assertThat(failure).hasRootCauseMessage("Input/output error"));
     }
+  }
+
+  private static Path current(TestNodes nodes, int node) throws IOException {
+    Path directory = nodes.directory(node);
+    return ClusterFile.read(directory).orElseThrow().raftDirectory(directory).resolve("current");
   }
 
   private static Object division(TestNodes nodes, int node) {
