@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +20,7 @@ class RealDiskSpaceTest {
   @Test
   void roomIsKnownWithoutAMountPoint() throws IOException {
     RealDiskSpace room = RealDiskSpace.of(directory, WITHOUT_MOUNT_POINT);
-    assertThat(room.totalBytes()).isEqualTo(Files.getFileStore(directory).getTotalSpace());
+    assertThat(room.totalBytes()).isEqualTo(directory.toFile().getTotalSpace());
     assertThat(room.usableBytes()).isPositive().isLessThanOrEqualTo(room.totalBytes());
   }
 
