@@ -48,7 +48,7 @@ class FullQuorumDiskTest {
     }
   }
 
-  /** A full disk leaves each file empty that Ratis replaces. */
+  /** On a full disk, Ratis replaces its file of members with an empty one. */
   @Test
   void aVoterStartsWithAnEmptyFileOfMembers() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
@@ -64,7 +64,7 @@ class FullQuorumDiskTest {
     }
   }
 
-  /** Ratis rewrites that file for each configuration entry. A folder makes every attempt fail. */
+  /** A folder with the name of the temporary file makes every write of the members fail. */
   @Test
   void aVoterThatCannotWriteItsFileOfMembersReplaysItsLog() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
