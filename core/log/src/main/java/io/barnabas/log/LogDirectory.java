@@ -121,9 +121,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     JournalReplay.Outcome replay = replayJournal(world, mark, stamp.isMixed());
     boolean wasClean = !replay.isMixed() && BrokerEpochs.hasCleanShutdownMarker(disk, path);
     files = DirectoryFiles.read(disk, path, wasClean);
-    if (replay.isMixed() || !replay.isWhole()) {
-      new UntrustedFiles(disk, path, files, reserve).setAside(world, replay.isMixed());
-    }
+    new UntrustedFiles(disk, path, files, reserve).setAsideAfter(replay, world);
     JournalReplay.remove(disk, path, mark);
     stamp.renew();
     seen = SeenMetadata.read(disk, path);

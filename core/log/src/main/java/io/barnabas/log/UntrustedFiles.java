@@ -23,26 +23,32 @@ record UntrustedFiles(WatchedDisk disk, Path path, DirectoryFiles files, Reserve
   private static final String MIXED_JOURNAL =
       "The data directory was copied over another one. Recovery has replayed only what belongs to"
           + " its segments.";
+  private static final String REST_OF_JOURNAL =
+      "The node stopped while it was setting a journal aside. These are the remaining files.";
   private static final String MIXED =
       "{} has files of two copies of a data directory. Leftovers are set aside, and its replicas"
           + " do not count as complete. Next time copy into an empty directory, or with"
           + " 'rsync --delete'";
 
   /**
-   * Records that any log may lack records, and sets aside the journal and leftover segments that
-   * recovery must not use. The evidence of a mixed directory is removed last, so that an
-   * interrupted startup repeats these steps.
+   * If the replay has found such a directory, records that any log may lack records, and sets aside
+   * the journal and leftover segments that recovery must not use. The evidence of a mixed directory
+   * is removed last, so that an interrupted startup repeats these steps.
    */
-  void setAside(World world, boolean isMixed) throws IOException {
+  void setAsideAfter(JournalReplay.Outcome replay, World world) throws IOException {
     DamagedFolders damaged = new DamagedFolders(world, disk, path, reserve);
-    reserve.writeUsingReserveIfFull(files.deferredFsyncTopics()::markAllTopicsAffected);
-    if (!isMixed) {
-      JournalReplay.setAside(disk, path, damaged.forJournal(CORRUPT_JOURNAL));
-      return;
+    if (replay.isMixed() || !replay.isWhole()) {
+      reserve.writeUsingReserveIfFull(files.deferredFsyncTopics()::markAllTopicsAffected);
     }
-    LOG.warn(MIXED, path);
-    new LeftoverSegments(disk, files, damaged).setAsideLeftovers();
-    JournalReplay.setAside(disk, path, damaged.forJournal(MIXED_JOURNAL));
-    BrokerEpochs.deleteCleanShutdownMarker(disk, path);
+    if (replay.isMixed()) {
+      LOG.warn(MIXED, path);
+      new LeftoverSegments(disk, files, damaged).setAsideLeftovers();
+      JournalReplay.setAside(disk, path, damaged.forJournal(MIXED_JOURNAL));
+      BrokerEpochs.deleteCleanShutdownMarker(disk, path);
+    } else if (!replay.isWhole()) {
+      JournalReplay.setAside(disk, path, damaged.forJournal(CORRUPT_JOURNAL));
+    } else if (JournalReplay.isPartlySetAside(disk, path)) {
+      JournalReplay.setAside(disk, path, damaged.forJournal(REST_OF_JOURNAL));
+    }
   }
 }

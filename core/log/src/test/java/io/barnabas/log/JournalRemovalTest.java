@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -98,17 +100,36 @@ class JournalRemovalTest {
     return values;
   }
 
-  private List<String> filesSetAside() throws IOException {
-    List<String> names = new ArrayList<>();
-    for (Path folder : disk.list(DIRECTORY)) {
-      if (folder.toString().endsWith("-damaged")) {
-        disk.list(DIRECTORY.resolve(folder)).forEach(name -> names.add(name.toString()));
-      }
-    }
-    return names;
+  private List<Path> pathsIn(Path folder) throws IOException {
+    return disk.list(folder).stream().map(folder::resolve).toList();
   }
 
-  /** A corrupt journal is set aside, and any other is deleted. */
+  private List<Path> pathsSetAside() throws IOException {
+    List<Path> paths = new ArrayList<>();
+    for (Path folder : pathsIn(DIRECTORY)) {
+      if (folder.toString().endsWith("-damaged")) {
+        paths.addAll(pathsIn(folder));
+      }
+    }
+    return paths;
+  }
+
+  private List<String> filesSetAside() throws IOException {
+    return pathsSetAside().stream().map(path -> path.getFileName().toString()).toList();
+  }
+
+  /** Ignores names, because a crash during a move can leave one file under two names. */
+  private Set<ByteBuffer> journalContents(List<Path> paths) throws IOException {
+    Set<ByteBuffer> contents = new HashSet<>();
+    for (Path path : paths) {
+      if (path.getFileName().toString().startsWith("journal.")) {
+        contents.add(ByteBuffer.wrap(disk.content(path)));
+      }
+    }
+    return contents;
+  }
+
+  /** A corrupt journal is set aside with all its files, and any other is deleted. */
   @ParameterizedTest
   @EnumSource
   void aCrashAtAnyDiskOperationKeepsTheReplacement(CrashMode mode) throws IOException {
@@ -127,13 +148,19 @@ class JournalRemovalTest {
         if (isCorrupt) {
           newestFirst.get(3).flip(disk, BIT_OF_AN_ENTRY);
         }
+        Set<ByteBuffer> journal = journalContents(pathsIn(DIRECTORY));
+        assertThat(journal).hasSize(3);
         disk.crashAtOperation(disk.operations() + at, mode);
         end = live((_, _) -> {});
         disk.crashAtOperation(-1, mode);
         assertThat(valuesAfterStart(ID))
             .as("after %s files, with a crash at operation %s", earlierFiles, at)
             .containsExactly("value-0", REPLACEMENT);
-        if (!isCorrupt) {
+        if (isCorrupt) {
+          assertThat(journalContents(pathsSetAside()))
+              .as("after %s files, with a crash at operation %s", earlierFiles, at)
+              .isEqualTo(journal);
+        } else {
           assertThat(filesSetAside()).isEmpty();
         }
       }

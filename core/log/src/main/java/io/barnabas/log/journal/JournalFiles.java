@@ -44,6 +44,12 @@ final class JournalFiles {
    */
   private static final String SPENT = "journal.spent";
 
+  /**
+   * The name of an empty marker file. It states that the files of a spent journal are being set
+   * aside, and must not be deleted. Every release removes it with the incomplete journal files.
+   */
+  private static final String SETTING_ASIDE = "journal.set-aside.tmp";
+
   /** A new journal file is created only if the disk has free space for this many such files. */
   private static final int SPACE_IN_FILES = 64;
 
@@ -310,16 +316,23 @@ final class JournalFiles {
     }
   }
 
+  /** Returns whether a crash has interrupted {@link #setAside} before it moved the last file. */
+  static boolean isPartlySetAside(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(SETTING_ASIDE)) && isSpent(disk, directory);
+  }
+
   /**
    * Moves the journal's files into a set-aside folder. The caller must call {@link #removeAll}
    * afterwards.
    */
   static void setAside(Disk disk, Path directory, SetAsideFiles aside) throws IOException {
     List<Path> files = listAll(disk, directory);
-    if (files.isEmpty()) {
+    if (files.isEmpty() && !isPartlySetAside(disk, directory)) {
       return;
     }
     aside.createFolder();
+    disk.openForAppend(directory.resolve(SETTING_ASIDE)).close();
+    disk.fsyncDirectory(directory);
     // The journal is first marked as spent, so that a crash cannot leave only some of its files to
     // be replayed. The file that serves as the marker therefore moves last.
     Path spent = directory.resolve(SPENT);

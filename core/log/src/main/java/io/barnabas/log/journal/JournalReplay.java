@@ -104,6 +104,11 @@ public final class JournalReplay {
     JournalFiles.setAside(disk, directory, aside);
   }
 
+  /** Returns whether a crash has interrupted {@link #setAside}, which must then be called again. */
+  public static boolean isPartlySetAside(Disk disk, Path directory) throws IOException {
+    return JournalFiles.isPartlySetAside(disk, directory);
+  }
+
   /**
    * Removes the journal after its replay. If it was corrupt, that must have been recorded before.
    */
