@@ -2,6 +2,7 @@ package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.quorum.ratis.config.RatisTuning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -24,50 +25,71 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Plays the leader of an observer whose log ends with three uncommitted entries, and sends it the
+ * Plays the leader of a member whose log ends with three uncommitted entries, and sends it the
  * first chunk of a snapshot that ends at the second of them.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class SnapshotOverlapTest {
+  /** A leader without a majority keeps its role for the longest election timeout. */
+  private static final RatisTuning LONG_TIMEOUTS =
+      new RatisTuning(2000, 3000, 20_000, 20 << 20, 10_000, 1 << 20);
+
   @TempDir Path root;
   private TestNodes nodes;
-  private RaftServer.Division observer;
+  private RaftServer.Division member;
+  private int port;
   private RaftRpcRequestProto header;
   private RaftLog log;
   private long term;
   private long snapshotIndex;
 
-  @BeforeEach
-  void appendUncommittedEntries() throws IOException {
+  private void startObserver() throws IOException {
     nodes = new TestNodes(root, TestNodes.tuning(), 1, 1);
     nodes.start(1, 2);
-    nodes.commit("first");
-    nodes.get(2).witness().await(seen -> seen.entries().size() == 1);
-    observer = Objects.requireNonNull(nodes.get(2).quorum().node().division());
-    header =
-        RaftRpcRequestProto.newBuilder()
-            .setRequestorId(nodes.get(1).quorum().node().id().toByteString())
-            .setReplyId(observer.getId().toByteString())
-            .setRaftGroupId(
-                RaftGroupIdProto.newBuilder()
-                    .setId(observer.getMemberId().getGroupId().toByteString()))
-            .build();
-    nodes.stop(1);
-    log = observer.getRaftLog();
+    replaceSender(1, 2);
     // A higher term keeps out any request of the real leader that is still on its way.
-    term = observer.getInfo().getCurrentTerm() + 1;
+    term = member.getInfo().getCurrentTerm() + 1;
     for (int i = 0; i < 3; i++) {
       appendEntry();
     }
     snapshotIndex = log.getNextIndex() - 2;
+  }
+
+  private void startLeaderWithoutMajority() throws IOException {
+    nodes = new TestNodes(root, LONG_TIMEOUTS, 2, 0);
+    nodes.start(1, 2);
+    int leader = nodes.awaitActive();
+    replaceSender(3 - leader, leader);
+    term = member.getInfo().getCurrentTerm();
+    for (int i = 0; i < 3; i++) {
+      log.appendEntry(nextEntry().build()).join();
+    }
+    snapshotIndex = log.getNextIndex() - 2;
+  }
+
+  /** Stops the sender once the receiver has a committed entry, so that the test can play it. */
+  private void replaceSender(int sender, int receiver) throws IOException {
+    nodes.commit("first");
+    nodes.get(receiver).witness().await(seen -> seen.entries().size() == 1);
+    member = Objects.requireNonNull(nodes.get(receiver).quorum().node().division());
+    port = nodes.options(receiver).port();
+    log = member.getRaftLog();
+    header =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(nodes.get(sender).quorum().node().id().toByteString())
+            .setReplyId(member.getId().toByteString())
+            .setRaftGroupId(
+                RaftGroupIdProto.newBuilder()
+                    .setId(member.getMemberId().getGroupId().toByteString()))
+            .build();
+    nodes.stop(sender);
   }
 
   @AfterEach
@@ -77,6 +99,8 @@ class SnapshotOverlapTest {
 
   @Test
   void aLogThatHasTheSnapshotsLastEntryIsCommittedAndKept() throws IOException {
+    startObserver();
+
     InstallSnapshotReplyProto reply = send(snapshot(term));
 
     assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.ALREADY_INSTALLED);
@@ -86,23 +110,32 @@ class SnapshotOverlapTest {
   }
 
   @Test
-  void aLogThatHasTheSnapshotsLastEntryKeepsItsMembers() {
-    RaftConfiguration before = observer.getRaftConf();
-    InstallSnapshotRequestProto.Builder withOtherMembers = snapshot(term);
-    withOtherMembers
-        .getLastRaftConfigurationLogEntryProtoBuilder()
-        .getConfigurationEntryBuilder()
-        .addPeers(observer.getPeer().getRaftPeerProto());
+  void aLogThatHasTheSnapshotsLastEntryKeepsItsMembers() throws IOException {
+    startObserver();
+    RaftConfiguration before = member.getRaftConf();
 
     // The first request commits the entry, and the repeated one finds it committed.
-    send(withOtherMembers);
-    send(withOtherMembers);
+    send(withOtherMembers(snapshot(term)));
+    send(withOtherMembers(snapshot(term)));
 
-    assertThat(observer.getRaftConf()).isSameAs(before);
+    assertThat(member.getRaftConf()).isSameAs(before);
   }
 
   @Test
-  void aLogThatContradictsTheSnapshotIsTruncatedWhereTheSnapshotEnds() {
+  void aLogThatContradictsTheSnapshotIsTruncatedWhereTheSnapshotEnds() throws IOException {
+    startObserver();
+
+    InstallSnapshotReplyProto reply = send(snapshot(term + 1));
+
+    assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+    assertThat(log.getNextIndex()).isEqualTo(snapshotIndex);
+  }
+
+  /** A leader that was paused can learn of its successor from a snapshot. */
+  @Test
+  void aLeaderStepsDownAndTruncatesForItsSuccessorsSnapshot() throws IOException {
+    startLeaderWithoutMajority();
+
     InstallSnapshotReplyProto reply = send(snapshot(term + 1));
 
     assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
@@ -110,28 +143,34 @@ class SnapshotOverlapTest {
   }
 
   @Test
-  void aDeposedLeadersSnapshotChangesNothing() {
-    InstallSnapshotReplyProto reply = send(snapshot(term - 1));
+  void aDeposedLeadersSnapshotChangesNothing() throws IOException {
+    startObserver();
+    RaftConfiguration before = member.getRaftConf();
+
+    InstallSnapshotReplyProto reply = send(withOtherMembers(snapshot(term - 1)));
 
     assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.NOT_LEADER);
     assertThat(log.getNextIndex()).isEqualTo(snapshotIndex + 2);
+    assertThat(member.getRaftConf()).isSameAs(before);
+  }
+
+  private LogEntryProto.Builder nextEntry() {
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setIndex(log.getNextIndex())
+        .setMetadataEntry(MetadataProto.getDefaultInstance());
   }
 
   private void appendEntry() throws IOException {
-    TermIndex last = log.getLastEntryTermIndex();
     AppendEntriesReplyProto reply =
-        observer
+        member
             .getRaftServer()
             .appendEntries(
                 AppendEntriesRequestProto.newBuilder()
                     .setServerRequest(header)
                     .setLeaderTerm(term)
-                    .setPreviousLog(last.toProto())
-                    .addEntries(
-                        LogEntryProto.newBuilder()
-                            .setTerm(term)
-                            .setIndex(last.getIndex() + 1)
-                            .setMetadataEntry(MetadataProto.getDefaultInstance()))
+                    .setPreviousLog(log.getLastEntryTermIndex().toProto())
+                    .addEntries(nextEntry())
                     .build());
     assertThat(reply.getResult()).isEqualTo(AppendEntriesReplyProto.AppendResult.SUCCESS);
   }
@@ -146,12 +185,19 @@ class SnapshotOverlapTest {
     return request;
   }
 
-  /** Sends the request through the observer's port, as a leader does. */
+  private InstallSnapshotRequestProto.Builder withOtherMembers(
+      InstallSnapshotRequestProto.Builder request) {
+    request
+        .getLastRaftConfigurationLogEntryProtoBuilder()
+        .getConfigurationEntryBuilder()
+        .addPeers(member.getPeer().getRaftPeerProto());
+    return request;
+  }
+
+  /** Sends the request through the member's port, as a leader does. */
   private InstallSnapshotReplyProto send(InstallSnapshotRequestProto.Builder request) {
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress(TestNodes.HOST, nodes.options(2).port())
-            .usePlaintext()
-            .build();
+        NettyChannelBuilder.forAddress(TestNodes.HOST, port).usePlaintext().build();
     try {
       CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
       StreamObserver<InstallSnapshotRequestProto> call =

@@ -416,6 +416,23 @@ public final class RaftNode {
             || current.getRaftLog().getFlushIndex() < current.getRaftLog().getNextIndex() - 1);
   }
 
+  /**
+   * Makes this node follow a snapshot's sender, as {@link SnapshotOverlap#followSender} describes.
+   * Returns false if that has failed, in which case the snapshot must be refused.
+   */
+  public boolean followSenderOf(InstallSnapshotRequestProto request) {
+    RaftServer.Division current = division;
+    try {
+      if (current != null) {
+        SnapshotOverlap.followSender(current, request);
+      }
+      return true;
+    } catch (IOException e) {
+      QuorumLogger.LOG.info("This node cannot take the leader's snapshot yet: {}", e.getMessage());
+      return false;
+    }
+  }
+
   /** Prepares the log for a leader's snapshot, as {@link SnapshotOverlap#resolve} describes. */
   public InstallSnapshotRequestProto prepareForSnapshot(InstallSnapshotRequestProto request) {
     RaftServer.Division current = division;

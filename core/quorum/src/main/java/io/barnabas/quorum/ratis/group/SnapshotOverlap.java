@@ -1,5 +1,7 @@
 package io.barnabas.quorum.ratis.group;
 
+import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -16,6 +18,28 @@ final class SnapshotOverlap {
   private SnapshotOverlap() {}
 
   /**
+   * Makes this node a follower in the term of the snapshot's sender, with a heartbeat in that
+   * leader's name. A node that still leads or campaigns in an older term could otherwise append
+   * entries while its log is being prepared.
+   */
+  static void followSender(RaftServer.Division member, InstallSnapshotRequestProto request)
+      throws IOException {
+    if (isForGroupOf(member, request)
+        && request.getLeaderTerm() > member.getInfo().getCurrentTerm()) {
+      member
+          .getRaftServer()
+          .appendEntries(
+              AppendEntriesRequestProto.newBuilder()
+                  .setServerRequest(request.getServerRequest())
+                  .setLeaderTerm(request.getLeaderTerm())
+                  .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                  // Any other heartbeat would end the startup of a member that is still joining.
+                  .setInitializing(true)
+                  .build());
+    }
+  }
+
+  /**
    * Commits or truncates the log as the snapshot demands, and returns the request to pass to Ratis.
    * No entry may be on its way into the log until Ratis has processed that request.
    */
@@ -24,11 +48,9 @@ final class SnapshotOverlap {
     RaftLog log = follower.getRaftLog();
     TermIndex snapshotEnd = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
     long index = snapshotEnd.getIndex();
-    if (log.getLastCommittedIndex() >= index && log.getNextIndex() > index + 1) {
+    if (!isFromCurrentLeader(follower, request)
+        || (log.getLastCommittedIndex() >= index && log.getNextIndex() > index + 1)) {
       return withoutMembers(request);
-    }
-    if (!isFromCurrentLeader(follower, request)) {
-      return request;
     }
     TermIndex own = log.getTermIndex(index);
     if (snapshotEnd.equals(own)) {
@@ -46,15 +68,21 @@ final class SnapshotOverlap {
 
   private static boolean isFromCurrentLeader(
       RaftServer.Division follower, InstallSnapshotRequestProto request) {
-    return ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId())
-            .equals(follower.getMemberId().getGroupId())
+    return isForGroupOf(follower, request)
         && request.getLeaderTerm() >= follower.getInfo().getCurrentTerm()
         && !follower.getInfo().isLeader();
   }
 
+  private static boolean isForGroupOf(
+      RaftServer.Division member, InstallSnapshotRequestProto request) {
+    return ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId())
+        .equals(member.getMemberId().getGroupId());
+  }
+
   /**
-   * Removes the members from the request, because this node learns them from its log. Ratis would
-   * revert to the request's members, and write their file while it applies the log's entries.
+   * Removes the members from a request whose snapshot will not be installed. Ratis would revert to
+   * those members even if the sender is deposed, and write their file while it applies the log's
+   * entries.
    */
   private static InstallSnapshotRequestProto withoutMembers(InstallSnapshotRequestProto request) {
     return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();

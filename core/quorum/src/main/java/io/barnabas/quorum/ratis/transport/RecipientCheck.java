@@ -80,9 +80,10 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
       // Ratis discards the queued writes of its log when it installs a snapshot.
       case InstallSnapshotRequestProto snapshot ->
           hasPassed =
-              gate.deliverWhen(
-                  () -> !self.hasUnflushedEntries().getAsBoolean(),
-                  () -> forwardSnapshot(snapshot));
+              self.followSender().test(snapshot)
+                  && gate.deliverWhen(
+                      () -> !self.hasUnflushedEntries().getAsBoolean(),
+                      () -> forwardSnapshot(snapshot));
       case StartLeaderElectionRequestProto _ -> {
         gate.awaitCommitEntry(self.isCommitEntryDue());
         request.run();

@@ -34,7 +34,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecipientCheckTest {
   private static final Recipient SELF =
       new Recipient(
-          RaftPeerId.valueOf("1"), () -> true, () -> false, snapshot -> snapshot, () -> false);
+          RaftPeerId.valueOf("1"),
+          () -> true,
+          _ -> true,
+          () -> false,
+          snapshot -> snapshot,
+          () -> false);
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   @ParameterizedTest
@@ -166,6 +171,7 @@ class RecipientCheckTest {
           new Recipient(
               SELF.id(),
               SELF.votes(),
+              SELF.followSender(),
               SELF.hasUnflushedEntries(),
               SELF.prepareForSnapshot(),
               () -> nowMs.getAsLong() < commitEntryMs);
@@ -249,6 +255,7 @@ class RecipientCheckTest {
           new Recipient(
               SELF.id(),
               SELF.votes(),
+              SELF.followSender(),
               () -> elapsedNanos.getAsLong() < SECOND_NANOS,
               SELF.prepareForSnapshot(),
               SELF.isCommitEntryDue());
