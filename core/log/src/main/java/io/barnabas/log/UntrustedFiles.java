@@ -24,16 +24,18 @@ record UntrustedFiles(WatchedDisk disk, Path path, DirectoryFiles files, Reserve
       "The data directory was copied over another one. Recovery has replayed only what belongs to"
           + " its segments.";
   private static final String REST_OF_JOURNAL =
-      "The node stopped while it was setting a journal aside. These are the remaining files.";
+      "The node stopped while it was setting aside a journal that was corrupt, or left over from a"
+          + " copy. These are the remaining files.";
   private static final String MIXED =
       "{} has files of two copies of a data directory. Leftovers are set aside, and its replicas"
           + " do not count as complete. Next time copy into an empty directory, or with"
           + " 'rsync --delete'";
 
   /**
-   * If the replay has found such a directory, records that any log may lack records, and sets aside
-   * the journal and leftover segments that recovery must not use. The evidence of a mixed directory
-   * is removed last, so that an interrupted startup repeats these steps.
+   * If the journal is corrupt or the directory is mixed, records that any log may lack records, and
+   * sets aside the journal and leftover segments that recovery must not use. The evidence of a
+   * mixed directory is removed last, so that an interrupted startup repeats these steps. Also
+   * finishes setting aside a journal if a crash has interrupted that.
    */
   void setAsideAfter(JournalReplay.Outcome replay, World world) throws IOException {
     DamagedFolders damaged = new DamagedFolders(world, disk, path, reserve);

@@ -122,47 +122,79 @@ class JournalRemovalTest {
   private Set<ByteBuffer> journalContents(List<Path> paths) throws IOException {
     Set<ByteBuffer> contents = new HashSet<>();
     for (Path path : paths) {
-      if (path.getFileName().toString().startsWith("journal.")) {
+      if (path.getFileName().toString().startsWith("journal.") && disk.size(path) > 0) {
         contents.add(ByteBuffer.wrap(disk.content(path)));
       }
     }
     return contents;
   }
 
+  /** The state of the journal before the startup that a crash interrupts. */
+  enum Damage {
+    NONE,
+    CORRUPT_ENTRY,
+    /**
+     * No file begins with an intact round, and the checkpoint does not count the newest file yet.
+     * The file that serves as the marker then looks like a leftover.
+     */
+    CORRUPT_FIRST_ROUNDS
+  }
+
   /** A corrupt journal is set aside with all its files, and any other is deleted. */
   @ParameterizedTest
   @EnumSource
   void aCrashAtAnyDiskOperationKeepsTheReplacement(CrashMode mode) throws IOException {
-    crashAtEachDiskOperation(mode, /* isCorrupt= */ false);
-    crashAtEachDiskOperation(mode, /* isCorrupt= */ true);
-    assertThat(filesSetAside()).filteredOn(name -> name.matches("journal\\.\\w+\\.\\d")).hasSize(3);
+    for (Damage damage : Damage.values()) {
+      // The journal uses its files in turn, so one truncation is in a file with a lower number.
+      for (int earlierFiles = 0; earlierFiles < 3; earlierFiles++) {
+        crashAtEachDiskOperation(mode, damage, earlierFiles);
+      }
+    }
   }
 
-  /** Leaves the disk of the last startup, which no crash has interrupted. */
-  private void crashAtEachDiskOperation(CrashMode mode, boolean isCorrupt) throws IOException {
-    // The journal uses its files in turn, so the truncation is once in a file with a lower number.
-    for (int earlierFiles = 0; earlierFiles < 3; earlierFiles++) {
-      RunEnd end = RunEnd.CRASHED;
-      for (int at = 0; end == RunEnd.CRASHED; at++) {
-        List<JournalRounds.Round> newestFirst = truncateAcrossTwoFiles(earlierFiles);
-        if (isCorrupt) {
-          newestFirst.get(3).flip(disk, BIT_OF_AN_ENTRY);
-        }
-        Set<ByteBuffer> journal = journalContents(pathsIn(DIRECTORY));
-        assertThat(journal).hasSize(3);
-        disk.crashAtOperation(disk.operations() + at, mode);
-        end = live((_, _) -> {});
-        disk.crashAtOperation(-1, mode);
-        assertThat(valuesAfterStart(ID))
-            .as("after %s files, with a crash at operation %s", earlierFiles, at)
-            .containsExactly("value-0", REPLACEMENT);
-        if (isCorrupt) {
-          assertThat(journalContents(pathsSetAside()))
-              .as("after %s files, with a crash at operation %s", earlierFiles, at)
-              .isEqualTo(journal);
-        } else {
-          assertThat(filesSetAside()).isEmpty();
-        }
+  private void crashAtEachDiskOperation(CrashMode mode, Damage damage, int earlierFiles)
+      throws IOException {
+    RunEnd end = RunEnd.CRASHED;
+    for (int at = 0; end == RunEnd.CRASHED; at++) {
+      String when =
+          "%s after %s files, with a crash at operation %s".formatted(damage, earlierFiles, at);
+      apply(damage, truncateAcrossTwoFiles(earlierFiles));
+      Set<ByteBuffer> journal = journalContents(pathsIn(DIRECTORY));
+      assertThat(journal).hasSize(3);
+      disk.crashAtOperation(disk.operations() + at, mode);
+      end = live((_, _) -> {});
+      disk.crashAtOperation(-1, mode);
+      if (end == RunEnd.CRASHED && (mode == CrashMode.RANDOM || mode == CrashMode.SCATTERED)) {
+        // In these modes, the simulated disk can lose the file that is moving between two folders.
+        journal = journalContents(pathsIn(DIRECTORY));
+        journal.addAll(journalContents(pathsSetAside()));
+      }
+      assertThat(valuesAfterStart(ID)).as(when).containsExactly("value-0", REPLACEMENT);
+      if (damage == Damage.NONE) {
+        assertThat(filesSetAside()).as(when).isEmpty();
+      } else {
+        assertThat(journalContents(pathsSetAside())).as(when).isEqualTo(journal);
+      }
+    }
+  }
+
+  private void apply(Damage damage, List<JournalRounds.Round> newestFirst) throws IOException {
+    switch (damage) {
+      case NONE -> {}
+      case CORRUPT_ENTRY -> newestFirst.get(3).flip(disk, BIT_OF_AN_ENTRY);
+      case CORRUPT_FIRST_ROUNDS -> {
+        corruptFirstRounds(newestFirst);
+        String written = newestFirst.getFirst().file().toString();
+        disk.openForAppend(Path.of(written.replaceAll("[0-9]$", "3"))).close();
+        disk.fsyncDirectory(DIRECTORY);
+      }
+    }
+  }
+
+  private void corruptFirstRounds(List<JournalRounds.Round> rounds) throws IOException {
+    for (JournalRounds.Round round : rounds) {
+      if (round.position() == 0) {
+        round.flip(disk, 0);
       }
     }
   }
@@ -234,11 +266,7 @@ class JournalRemovalTest {
   /** A copy has left a marker, and no file of the current journal begins with an intact round. */
   @Test
   void aLeftoverMarkerDoesNotHideCorruption() throws IOException {
-    for (JournalRounds.Round round : truncateAcrossTwoFiles(0)) {
-      if (round.position() == 0) {
-        round.flip(disk, 0);
-      }
-    }
+    corruptFirstRounds(truncateAcrossTwoFiles(0));
     disk.openForAppend(DIRECTORY.resolve("journal.spent")).close();
     assertThat(valuesAfterStart(ID)).containsExactly("value-0", REPLACEMENT);
     assertThat(disk.list(DIRECTORY).toString()).contains("-damaged");

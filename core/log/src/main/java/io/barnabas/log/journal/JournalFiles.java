@@ -148,7 +148,7 @@ final class JournalFiles {
    * Returns whether the marker belongs to an earlier journal, and was left here by a copy of the
    * data directory. The marker's first round names its journal. A marker has no round if it was an
    * unwritten or corrupt file, or if release 0.4 created it empty. It then counts as a leftover
-   * only if the current journal still has all its files.
+   * only if the current journal still has all its files, and is not being set aside.
    */
   private static boolean isMarkerOfEarlierJournal(Disk disk, Path directory) throws IOException {
     JournalCheckpoint current = readCheckpoint(disk, directory);
@@ -158,9 +158,11 @@ final class JournalFiles {
       return false;
     }
     OptionalLong marked = journalIdOfFirstRound(disk, directory.resolve(SPENT));
-    return marked.isPresent()
-        ? marked.getAsLong() != current.journalId()
-        : files + listEmptiedFiles(disk, directory).size() >= current.files();
+    if (marked.isPresent()) {
+      return marked.getAsLong() != current.journalId();
+    }
+    return !disk.exists(directory.resolve(SETTING_ASIDE))
+        && files + listEmptiedFiles(disk, directory).size() >= current.files();
   }
 
   /**
@@ -330,8 +332,7 @@ final class JournalFiles {
     if (files.isEmpty() && !isPartlySetAside(disk, directory)) {
       return;
     }
-    aside.createFolder();
-    disk.openForAppend(directory.resolve(SETTING_ASIDE)).close();
+    aside.createFolderAnd(() -> disk.openForAppend(directory.resolve(SETTING_ASIDE)).close());
     disk.fsyncDirectory(directory);
     // The journal is first marked as spent, so that a crash cannot leave only some of its files to
     // be replayed. The file that serves as the marker therefore moves last.

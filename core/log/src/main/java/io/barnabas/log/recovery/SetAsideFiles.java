@@ -138,6 +138,14 @@ public final class SetAsideFiles {
   }
 
   /**
+   * Like {@link #createFolder}, with another write that may use the reserved disk space. That write
+   * is repeated if the disk was full.
+   */
+  public void createFolderAnd(ReservedSpace.Writing writing) throws IOException {
+    write(writing);
+  }
+
+  /**
    * Durably creates the set-aside folder, with a copy of a segment's tail from a position on as a
    * segment of its own.
    *
