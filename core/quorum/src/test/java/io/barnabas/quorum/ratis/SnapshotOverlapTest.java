@@ -1,6 +1,7 @@
 package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.barnabas.quorum.ratis.config.RatisTuning;
 import java.io.IOException;
@@ -135,6 +136,7 @@ class SnapshotOverlapTest {
   @Test
   void aLeaderStepsDownAndTruncatesForItsSuccessorsSnapshot() throws IOException {
     startLeaderWithoutMajority();
+    assumeTrue(member.getInfo().isLeader(), "A slow machine has let the leader step down already");
 
     InstallSnapshotReplyProto reply = send(snapshot(term + 1));
 

@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * Describes this node's Raft member to the check of incoming Raft requests.
  *
  * @param votes whether the member currently runs as a voter
- * @param followSender makes it a follower of a snapshot's sender, and returns false if that fails
+ * @param followSender makes it a follower if a snapshot has a higher term; false if that fails
  * @param hasUnflushedEntries whether any of its entries are not fsynced yet
  * @param prepareForSnapshot prepares its log for a snapshot, and returns the request for Ratis
  * @param isCommitEntryDue whether its log lacks the entry that a leader appends after a commit

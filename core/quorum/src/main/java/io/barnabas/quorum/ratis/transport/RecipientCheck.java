@@ -75,15 +75,16 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
             gate.deliverAfterOverlapsFlushed(
                 firstIndex, firstIndex + append.getEntriesCount() - 1, request);
       }
+      case InstallSnapshotRequestProto snapshot when !self.followSender().test(snapshot) ->
+          refuse("Cannot enter the snapshot's term yet");
       // Snapshot requests are delivered one at a time: each rewrites the file of members without a
       // lock, and a leader repeats a slow one. They also wait for all earlier entries, because
       // Ratis discards the queued writes of its log when it installs a snapshot.
       case InstallSnapshotRequestProto snapshot ->
           hasPassed =
-              self.followSender().test(snapshot)
-                  && gate.deliverWhen(
-                      () -> !self.hasUnflushedEntries().getAsBoolean(),
-                      () -> forwardSnapshot(snapshot));
+              gate.deliverWhen(
+                  () -> !self.hasUnflushedEntries().getAsBoolean(),
+                  () -> forwardSnapshot(snapshot));
       case StartLeaderElectionRequestProto _ -> {
         gate.awaitCommitEntry(self.isCommitEntryDue());
         request.run();

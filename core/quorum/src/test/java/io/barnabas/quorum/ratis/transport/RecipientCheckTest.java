@@ -278,6 +278,42 @@ class RecipientCheckTest {
     assertThat(deliveredNanos).hasSize(1).allMatch(nanos -> nanos >= SECOND_NANOS);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSnapshotReachesRatisOnlyIfTheNodeFollowsItsSender(boolean follows) {
+    Recipient recipient =
+        new Recipient(
+            SELF.id(),
+            SELF.votes(),
+            _ -> follows,
+            SELF.hasUnflushedEntries(),
+            SELF.prepareForSnapshot(),
+            SELF.isCommitEntryDue());
+    List<String> events = new ArrayList<>();
+    ServerCall.Listener<Object> ratis =
+        new ServerCall.Listener<>() {
+          @Override
+          public void onMessage(Object message) {
+            events.add("delivered");
+          }
+
+          @Override
+          public void onCancel() {
+            events.add("cancelled");
+          }
+        };
+    RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
+    gate.open();
+
+    new RecipientCheck<>(recipient, gate, new EndedCall<>(), ratis)
+        .onMessage(
+            InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(entriesFor("1").getServerRequest())
+                .build());
+
+    assertThat(events).containsExactly(follows ? "delivered" : "cancelled");
+  }
+
   @Test
   void aRequestDoesNotWaitAtAClosedGate() {
     RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
