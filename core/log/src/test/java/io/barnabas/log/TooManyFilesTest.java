@@ -12,6 +12,7 @@ import static io.barnabas.log.Samples.valuesOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
@@ -30,6 +31,8 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * While no file can be opened, the log refuses or delays work that needs one, and no directory
@@ -129,8 +132,27 @@ class TooManyFilesTest {
     });
   }
 
-  @Test
-  void aLogIsCompactedLater() {
+  /** With each number of free file descriptors, another step is the first that lacks one. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  void aLogIsTruncatedWhollyOrLater(int freeDescriptors) {
+    run((logs, log) -> {
+      fill(log, 20);
+      // The log's files are closed after this time without use.
+      sleepSeconds(100);
+      disk.limitOpenFiles(disk.openFiles() + freeDescriptors);
+      Throwable refusal = catchThrowable(() -> log.truncateTo(10, 0));
+      disk.limitOpenFiles(Integer.MAX_VALUE);
+      assertThat(logs.failure()).isEmpty();
+      assertThat(valuesOf(log)).isEqualTo(expected(0, refusal == null ? 10 : 20));
+      log.truncateTo(10, 0);
+      assertThat(valuesOf(log)).isEqualTo(expected(0, 10));
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  void aLogIsCompactedLater(int freeDescriptors) {
     LogConfig compacted =
         config(
             "cleanup.policy", "compact", "segment.bytes", "310", "max.compaction.lag.ms", "1000");
@@ -143,7 +165,7 @@ class TooManyFilesTest {
       }
       flushed(full);
       long before = full.sizeBytes();
-      disk.limitOpenFiles(0);
+      disk.limitOpenFiles(disk.openFiles() + freeDescriptors);
       sleepSeconds(400);
       assertThat(logs.failure()).isEmpty();
       assertThat(full.isUsable()).isTrue();

@@ -106,6 +106,9 @@ public interface Disk {
    */
   void fsyncDirectory(Path directory) throws IOException;
 
+  /** Opens a directory for a sequence of changes and fsyncs that must not stop half-way. */
+  OpenDirectory openDirectory(Path directory) throws IOException;
+
   /** Returns the free space in bytes that this process may use on the file system of the path. */
   long usableBytes(Path path) throws IOException;
 

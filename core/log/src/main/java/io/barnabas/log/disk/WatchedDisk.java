@@ -3,6 +3,7 @@ package io.barnabas.log.disk;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.OpenDirectory;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -216,6 +217,11 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
+  public OpenDirectory openDirectory(Path directory) throws IOException {
+    return new WatchedDirectory(measureCall(() -> disk.openDirectory(directory)), calls);
+  }
+
+  @Override
   public long usableBytes(Path path) throws IOException {
     return measureCall(() -> disk.usableBytes(path));
   }
@@ -233,6 +239,24 @@ public final class WatchedDisk implements Disk {
   @Override
   public Optional<Closeable> tryLock(Path path) throws IOException {
     return measureCall(() -> disk.tryLock(path));
+  }
+
+  private record WatchedDirectory(OpenDirectory directory, OldestDiskCall calls)
+      implements OpenDirectory {
+    @Override
+    public void fsync() throws IOException {
+      int begun = calls.beginCall();
+      try {
+        directory.fsync();
+      } finally {
+        calls.endCall(begun);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      directory.close();
+    }
   }
 
   /** A write-through file whose writes are measured, because other threads wait for them. */

@@ -274,7 +274,7 @@ public final class LogCompaction {
       List<Segment> held = retainSegments(old);
       try {
         flushes.journal().invalidateEntriesBefore(baseOffsetAfter(old));
-        swapFiles(old, cleaned);
+        SegmentSwap.swapFiles(log.disk, log.folder, cleaned, old);
         log.lock.lock();
         try {
           segments.replace(old, cleaned);
@@ -289,18 +289,6 @@ public final class LogCompaction {
       finishReplacement(old, cleaned);
     } finally {
       log.maintenance.unlock();
-    }
-  }
-
-  /**
-   * Renames the files so that the compacted segment replaces the old segments. If that fails half
-   * way, only recovery can complete it, so the data directory fails.
-   */
-  private void swapFiles(List<Segment> old, Segment cleaned) throws IOException {
-    try {
-      SegmentSwap.swapFiles(log.disk, log.folder, cleaned, old);
-    } catch (TooManyFilesException e) {
-      throw lifecycle.handleIoError(e);
     }
   }
 

@@ -10,6 +10,8 @@ import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
+import io.barnabas.world.OpenDirectory;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,6 +28,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
+
+  /** The number of file descriptors that must be free before a truncation begins. */
+  private static final int NEEDED_DESCRIPTORS = 8;
 
   private final LogContext log;
   private final LogSegments segments;
@@ -149,8 +154,7 @@ public final class LogTruncation {
       segments.enforceHeapLimit();
       truncatedWaiters = flushes.removeWaitersAbove(segments.state().endOffset());
     } catch (NotWrittenException e) {
-      throw new KafkaStorageException(
-          log.id + " cannot be truncated, because the disk is full: " + e.getMessage(), e);
+      throw new KafkaStorageException(log.id + " cannot be truncated yet: " + e.getMessage(), e);
     } catch (IOException e) {
       throw lifecycle.handleIoError(e);
     } finally {
@@ -161,7 +165,22 @@ public final class LogTruncation {
     truncatedWaiters.forEach(Runnable::run);
   }
 
+  /**
+   * Refuses a truncation while the process is at its limit of open files. A truncation opens files
+   * after its first change, and if it stops half-way, the data directory fails.
+   */
+  private void requireFreeDescriptors(int count) throws IOException {
+    if (count > 0) {
+      try (OpenDirectory _ = log.disk.openDirectory(log.folder)) {
+        requireFreeDescriptors(count - 1);
+      } catch (TooManyFilesException e) {
+        throw new NotWrittenException(log.folder, e);
+      }
+    }
+  }
+
   private void truncate(LogState old, long offset, Removed removed) throws IOException {
+    requireFreeDescriptors(NEEDED_DESCRIPTORS);
     int keep = old.indexOf(offset);
     BatchCursor first = old.segments().get(keep).findBatch(offset, old.bytesOf(keep));
     long end = first == null ? offset : Math.min(offset, first.baseOffset());
@@ -360,6 +379,7 @@ public final class LogTruncation {
 
   private void emptyAndRestartAt(long offset, Optional<ByteBuffer> snapshot, Removed removed)
       throws IOException {
+    requireFreeDescriptors(NEEDED_DESCRIPTORS);
     LogState old = segments.state();
     Optional<SetAsideFiles> aside = setAsideAcknowledgedRecords(old, offset, removed);
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));

@@ -3,6 +3,8 @@ package io.barnabas.log.segment;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.world.OpenDirectory;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,8 +45,31 @@ public final class SegmentSwap {
   /**
    * Replaces the files of old segments by that of a compacted segment, which must be fsynced. The
    * caller holds the maintenance lock.
+   *
+   * @throws TooManyFilesException if the folder cannot be opened. No file has changed
    */
   public static void swapFiles(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
+      throws IOException {
+    // Only recovery can complete a swap that stops half-way, so the renames and their fsyncs must
+    // not need another file descriptor.
+    try (OpenDirectory opened = disk.openDirectory(folder)) {
+      prepareSwap(disk, cleaned, old);
+      Path swap = cleaned.path(SWAP);
+      disk.rename(cleaned.path(CLEANED), swap);
+      opened.fsync();
+      SegmentFiles.markReplaced(disk, folder, cleaned.baseOffset);
+      for (Segment segment : old.subList(1, old.size())) {
+        SegmentFiles.markDeleted(disk, folder, segment.baseOffset);
+      }
+      // Without this fsync, a crash could leave the old indexes beside the new file.
+      opened.fsync();
+      disk.rename(swap, cleaned.path(".log"));
+      opened.fsync();
+    }
+  }
+
+  /** Gives the compacted segment its modification time and its transaction index file. */
+  private static void prepareSwap(WatchedDisk disk, Segment cleaned, List<Segment> old)
       throws IOException {
     if (cleaned.maxTimestamp() < 0) {
       // Retention uses the file's modification time if no record has a timestamp, so that time must
@@ -62,17 +87,6 @@ public final class SegmentSwap {
       replaced.markLost();
       throw e;
     }
-    Path swap = cleaned.path(SWAP);
-    disk.rename(cleaned.path(CLEANED), swap);
-    disk.fsyncDirectory(folder);
-    SegmentFiles.markReplaced(disk, folder, cleaned.baseOffset);
-    for (Segment segment : old.subList(1, old.size())) {
-      SegmentFiles.markDeleted(disk, folder, segment.baseOffset);
-    }
-    // Without this fsync, a crash could leave the old indexes beside the new file.
-    disk.fsyncDirectory(folder);
-    disk.rename(swap, cleaned.path(".log"));
-    disk.fsyncDirectory(folder);
   }
 
   /**

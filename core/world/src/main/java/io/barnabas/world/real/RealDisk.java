@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.OpenDirectory;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;
@@ -239,10 +240,29 @@ final class RealDisk implements Disk {
   }
 
   private void fsyncNow(Path directory) throws IOException {
-    try (FileChannel channel =
-        callDetectingFileLimits(directory, () -> FileChannel.open(directory, READ))) {
+    try (FileChannel channel = channelOfDirectory(directory)) {
       channel.force(true);
     }
+  }
+
+  private FileChannel channelOfDirectory(Path directory) throws IOException {
+    return callDetectingFileLimits(directory, () -> FileChannel.open(directory, READ));
+  }
+
+  @Override
+  public OpenDirectory openDirectory(Path directory) throws IOException {
+    FileChannel channel = channelOfDirectory(directory);
+    return new OpenDirectory() {
+      @Override
+      public void fsync() throws IOException {
+        directories.fsync(directory, _ -> channel.force(true));
+      }
+
+      @Override
+      public void close() throws IOException {
+        channel.close();
+      }
+    };
   }
 
   @Override

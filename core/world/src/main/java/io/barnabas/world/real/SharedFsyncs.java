@@ -47,21 +47,26 @@ final class SharedFsyncs {
     int users;
   }
 
-  private final Fsync fsync;
+  private final Fsync usualFsync;
   private final Map<Path, Fsyncs> all = new ConcurrentHashMap<>();
 
   private final Map<Path, IOException> failed = new ConcurrentHashMap<>();
 
-  SharedFsyncs(Fsync fsync) {
-    this.fsync = fsync;
+  SharedFsyncs(Fsync usualFsync) {
+    this.usualFsync = usualFsync;
   }
 
   /** Returns after a successful fsync that began after this call. */
   void fsync(Path directory) throws IOException {
+    fsync(directory, usualFsync);
+  }
+
+  /** Like {@link #fsync(Path)}, but runs the given fsync if this thread must do one itself. */
+  void fsync(Path directory, Fsync fsync) throws IOException {
     Fsyncs fsyncs =
         all.compute(directory, (path, its) -> addUser(its == null ? new Fsyncs() : its));
     try {
-      fsync(directory, fsyncs);
+      fsync(directory, fsync, fsyncs);
     } finally {
       all.computeIfPresent(directory, (path, its) -> --its.users == 0 ? null : its);
     }
@@ -72,13 +77,13 @@ final class SharedFsyncs {
     return fsyncs;
   }
 
-  private void fsync(Path directory, Fsyncs fsyncs) throws IOException {
+  private void fsync(Path directory, Fsync fsync, Fsyncs fsyncs) throws IOException {
     long before = fsyncs.begun.get();
     fsyncs.lock.lock();
     try {
       if (fsyncs.succeeded <= before) {
         long number = fsyncs.begun.incrementAndGet();
-        fsyncOnce(directory);
+        fsyncOnce(directory, fsync);
         fsyncs.succeeded = number;
       }
     } finally {
@@ -86,7 +91,7 @@ final class SharedFsyncs {
     }
   }
 
-  private void fsyncOnce(Path directory) throws IOException {
+  private void fsyncOnce(Path directory, Fsync fsync) throws IOException {
     IOException earlier = failed.get(directory);
     if (earlier != null) {
       throw new IOException(earlier.getMessage(), earlier);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.DiskFile.DiskFullException;
+import io.barnabas.world.OpenDirectory;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -261,6 +262,16 @@ class RealDiskTest {
     disk.delete(b);
     disk.delete(b);
     assertThat(disk.list(directory)).isEmpty();
+  }
+
+  @Test
+  void anOpenDirectoryIsFsyncedWithoutOpeningItAgain() throws IOException {
+    Path folder = Files.createDirectory(directory.resolve("folder"));
+    try (OpenDirectory opened = disk.openDirectory(folder)) {
+      disk.rename(folder, directory.resolve("renamed"));
+      assertThatThrownBy(() -> disk.fsyncDirectory(folder)).isInstanceOf(NoSuchFileException.class);
+      opened.fsync();
+    }
   }
 
   @Test

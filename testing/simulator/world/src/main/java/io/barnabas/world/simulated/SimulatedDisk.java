@@ -2,6 +2,7 @@ package io.barnabas.world.simulated;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.OpenDirectory;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.WriteThroughFile;
 import io.barnabas.world.simulated.filesystem.CrashMode;
@@ -370,7 +371,30 @@ public final class SimulatedDisk implements Disk {
   @Override
   public void fsyncDirectory(Path directory) throws IOException {
     checkOpenFiles(directory);
+    fsyncEntries(directory);
+  }
+
+  private void fsyncEntries(Path directory) throws IOException {
     change(DiskOperation.FSYNC_DIRECTORY, directory, () -> tree.directory(directory).fsync());
+  }
+
+  @Override
+  public OpenDirectory openDirectory(Path directory) throws IOException {
+    enter(directory);
+    checkOpenFiles(directory);
+    var _ = tree.directory(directory);
+    opened();
+    return new OpenDirectory() {
+      @Override
+      public void fsync() throws IOException {
+        fsyncEntries(directory);
+      }
+
+      @Override
+      public void close() {
+        closed();
+      }
+    };
   }
 
   @Override
