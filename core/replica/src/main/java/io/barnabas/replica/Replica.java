@@ -428,6 +428,16 @@ public final class Replica {
     return subscription != null && subscription.isActive();
   }
 
+  /** Whether this leader streams its records to any follower. */
+  public boolean isStreamed() {
+    for (FollowerSubscription subscription : followerReads.subscriptions().values()) {
+      if (subscription.isActive()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * Checks whether this leader has lost acknowledged records. Call it when a follower's high
    * watermark is above the offset at which its log diverges from the leader's.

@@ -11,6 +11,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Call;
 import io.barnabas.replica.FollowerFetch;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.World;
 import java.util.Collections;
 import java.util.HashSet;
@@ -247,6 +248,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
       boolean committedOnly,
       FetchResult result,
       OptionalInt broker) {
+    boolean isStreamedToOthers = broker.isPresent() && result.hasStreamedRecords();
     FetchResponseBuilder builder = new FetchResponseBuilder(call, leaders, committedOnly);
     FetchResponseData response =
         switch (context) {
@@ -254,6 +256,9 @@ public final class FetchHandler extends Handler<FetchRequestData> {
           case FetchContext.Incremental incremental -> builder.incremental(incremental, result);
           case FetchContext.Refused(Errors error) -> FetchResponseBuilder.refusal(error, 0);
         };
+    if (isStreamedToOthers) {
+      TaggedField.STREAMED_TO_OTHERS.mark(response);
+    }
     call.respondOnCurrentThread(response);
   }
 }

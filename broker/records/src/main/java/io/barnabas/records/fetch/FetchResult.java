@@ -187,6 +187,17 @@ final class FetchResult implements FetchSource.Result {
     return read != null && read.records().sizeBytes() > 0;
   }
 
+  /** Returns whether any partition with records in this result is also streamed to a follower. */
+  boolean hasStreamedRecords() {
+    for (int i = 0; i < reads.length; i++) {
+      Replica replica = replicas[i];
+      if (replica != null && hasRecords(i) && replica.isStreamed()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * Returns whether the client is up to date on the partition at an index, so that it needs no read
    * until its replica changes. The caller must hold the session's lock.

@@ -6,6 +6,7 @@ import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
 import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.link.StreamConnection;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -55,6 +56,9 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
    */
   private final Set<LeaderConnection> open;
 
+  /** Whether the last response had records that the leader streams to another follower. */
+  private boolean isStreamedToOthers;
+
   LeaderConnection(
       World world,
       String purpose,
@@ -79,11 +83,12 @@ final class LeaderConnection implements LeaderConnector.FetchConnection {
     try {
       InetSocketAddress to = address();
       FetchRequestData request =
-          session.request(order, streams.fetchBounds(Math.max(1, open.size())));
+          session.request(order, streams.fetchBounds(Math.max(1, open.size()), isStreamedToOthers));
       FetchResponseData response =
           (FetchResponseData)
               line.sendAndReceive(to, ApiKeys.FETCH, VERSION, request, order.maxWaitMs());
       List<FetchedPartition> fetched = handleResponse(response);
+      isStreamedToOthers = TaggedField.STREAMED_TO_OTHERS.isIn(response);
       responded = true;
       return fetched;
     } finally {

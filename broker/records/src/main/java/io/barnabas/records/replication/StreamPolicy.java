@@ -90,13 +90,15 @@ final class StreamPolicy {
    * Returns the limits of the next ordinary fetch. Producers may write as fast as a stream carries
    * their records, and a follower that is behind must be faster than that to catch up. So where
    * streams are used, a fetch may carry a whole window, and twice as much of a partition as a
-   * stream may have in flight.
+   * stream may have in flight. That includes a follower without a stream, if another one has one.
    *
    * @param sharers the number of connections to this leader, which share the limit for a response
+   * @param isStreamedToOthers whether the last response had records that are streamed to another
+   *     follower
    */
-  PeerFetch.Bounds fetchBounds(int sharers) {
+  PeerFetch.Bounds fetchBounds(int sharers, boolean isStreamedToOthers) {
     int sharedBytes = bounds.maxBytes() / sharers;
-    if (findObstacle().isPresent()) {
+    if (findObstacle().isPresent() && !isStreamedToOthers) {
       return new PeerFetch.Bounds(bounds.minBytes(), sharedBytes, bounds.partitionMaxBytes());
     }
     int windowBytes = windowBytes();

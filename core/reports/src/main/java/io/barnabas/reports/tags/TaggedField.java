@@ -66,6 +66,8 @@ public enum TaggedField {
   SUBSCRIBES("FetchRequest", 10_015, "a subscription begins at this position"),
   PREVIOUS_END("FetchResponse", 10_016, "the sent end before a partition's entry"),
   ENDS_SUBSCRIPTION("FetchResponse", 10_017, "the leader has ended the subscription"),
+  STREAMED_TO_OTHERS(
+      "FetchResponse", 10_018, "some of these partitions are streamed to another follower"),
   RANGE_NOT_BEFORE(
       "WriteShareGroupStateRequest, ReadShareGroupStateResponse",
       10_000,

@@ -222,6 +222,38 @@ class StreamedReplicationTest {
         });
   }
 
+  /** With slow fsyncs, the stream to node 2 carries more than fetches of the configured size. */
+  @Test
+  void aFollowerWithoutAStreamCatchesUpWithOneThatIsStreamed() {
+    run(
+        200,
+        Map.of(
+            "replica.fetch.max.bytes", "32768",
+            "replica.fetch.response.max.bytes", "262144",
+            "replica.lag.time.max.ms", "1000"),
+        run -> {
+          run.setMode("2", "always");
+          run.cluster().await("node 2 is streamed", LONG_MS, () -> !run.streamed().isEmpty());
+          run.cluster().world().machine("n3").pause();
+          run.produce(1, 0, 100);
+          assertThat(run.replica(1).inSyncReplicas()).containsExactly(1, 2);
+          for (String node : List.of("n2", "n3")) {
+            run.cluster().world().machine(node).disk().slowDown(exactly(5_000));
+          }
+          var load =
+              run.cluster()
+                  .world()
+                  .threads()
+                  .startVirtual("load", () -> run.produce(1_500, 1_500, 8_000));
+          run.sleep(200_000);
+          run.cluster().world().machine("n3").resume();
+          run.sleep(2_000_000);
+          assertThat(run.replica(1).inSyncReplicas()).containsExactlyInAnyOrder(1, 2, 3);
+          assertThat(run.streamed()).containsExactly(2);
+          load.join();
+        });
+  }
+
   @Test
   void autoKeepsFetchBetweenNodesThatAreClose() {
     run(
