@@ -25,9 +25,11 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.compress.Compression;
@@ -45,7 +47,7 @@ class TruncatedLogTest {
   /** Each segment has four records. */
   private static final LogConfig CONFIG = config("segment.bytes", "310", "retention.ms", "-1");
 
-  private final SimulatedDisk disk = new SimulatedDisk(1L << 30);
+  private SimulatedDisk disk = new SimulatedDisk(1L << 30);
 
   private interface Step {
     void run(SimulatedWorld world, PartitionLog log) throws IOException;
@@ -113,6 +115,47 @@ class TruncatedLogTest {
     });
     kept.add("new");
     run((_, log) -> assertThat(valuesOf(log)).isEqualTo(kept));
+  }
+
+  /**
+   * An in-sync follower restarts its log if the leader has deleted all records. It may be elected
+   * after a crash, and must not use an offset twice.
+   */
+  @ParameterizedTest
+  @CsvSource({"6, false", "10, false", "6, true", "10, true"})
+  void aCrashNeverLeavesTheEndBelowTheOffsetOfARestart(int offset, boolean hasSnapshot) {
+    for (CrashMode mode : CrashMode.values()) {
+      int operation = 0;
+      while (!restartsBeforeCrash(offset, hasSnapshot, mode, operation++)) {
+        String when = "%s at operation %s".formatted(mode, operation);
+        run((_, log) -> {
+          assertThat(log.view().logEndOffset()).as(when).isGreaterThanOrEqualTo(offset);
+          if (log.view().logStartOffset() == log.view().logEndOffset()) {
+            assertThat(log.producers()).as(when).hasSize(hasSnapshot ? 1 : 0);
+          }
+        });
+      }
+    }
+  }
+
+  /** Fills a log on a new disk, and returns whether its restart ends before the disk operation. */
+  private boolean restartsBeforeCrash(
+      int offset, boolean hasSnapshot, CrashMode mode, int operation) {
+    disk = new SimulatedDisk(1L << 30);
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
+    RunEnd end =
+        world.run(() -> {
+          PartitionLog log = open(world).openOrCreate(ID, CONFIG);
+          log.append(Samples.idempotent(7, 0, 0, 1), Samples.CLIENT);
+          fillWithJournal(world, log);
+          Optional<ByteBuffer> snapshot =
+              hasSnapshot
+                  ? Optional.of(log.parts().producers().snapshotAt(offset))
+                  : Optional.empty();
+          disk.crashAtOperation(disk.operations() + operation, mode);
+          log.truncateFullyAndStartAt(offset, snapshot, 0);
+        });
+    return end == RunEnd.FINISHED;
   }
 
   @Test

@@ -396,15 +396,17 @@ public final class LogTruncation {
       segments.publishTruncated(old);
       throw e;
     }
+    if (old.startOffset() < offset && offset <= old.endOffset()) {
+      raiseStartDurably(offset, snapshot);
+    }
     flushes.journal().invalidateAllEntries();
     removeSegmentsFrom(old, 0, aside, old.indexOf(Math.max(offset, old.startOffset())) + 1);
-    for (Path name : log.disk.list(log.folder)) {
-      if (name.toString().endsWith(".snapshot")) {
-        log.disk.delete(log.folder.resolve(name));
-      }
-    }
-    if (snapshot.isPresent()) {
-      writeSnapshot(offset, snapshot.get());
+    try {
+      // This precedes the new segment, so that a crash cannot leave it without its producer state.
+      replaceSnapshots(offset, snapshot);
+    } catch (NotWrittenException e) {
+      // The old segments are already gone, so this must not count as a write that changed nothing.
+      throw new IOException(e.getMessage(), e);
     }
     Segment fresh = new Segment(log.disk, log.folder, offset, log.nowMs());
     fresh.file.fsync();
@@ -426,16 +428,33 @@ public final class LogTruncation {
   }
 
   /**
-   * Writes the producer snapshot for a restarted log. This precedes the new segment, so that a
-   * crash cannot leave that segment without its producer state.
+   * Checkpoints the offset of a restart as the log start offset, before any record is removed. A
+   * crash then cannot leave the log end offset below it. An in-sync replica may be elected after
+   * that crash, and would use those offsets again.
    */
-  private void writeSnapshot(long offset, ByteBuffer snapshot) throws IOException {
+  private void raiseStartDurably(long offset, Optional<ByteBuffer> snapshot) throws IOException {
     try {
-      AtomicFiles.replace(
-          log.disk, log.folder.resolve(Segment.name(offset, ".snapshot")), snapshot.slice());
+      replaceSnapshots(offset, snapshot);
+      log.disk.fsyncDirectory(log.folder);
+      var _ = segments.raiseStart(offset);
+      log.directory.checkpoint();
     } catch (NotWrittenException e) {
-      // The old segments are already gone, so this must not count as a write that changed nothing.
-      throw new IOException(e.getMessage(), e);
+      // The restart goes on, because it frees disk space.
+      LOG.warn("The new log start offset of {} is written later: {}", log.id, e.getMessage());
+    }
+  }
+
+  /** Replaces all producer snapshots by the one for a restarted log, or by none. */
+  private void replaceSnapshots(long offset, Optional<ByteBuffer> snapshot) throws IOException {
+    String own = Segment.name(offset, ".snapshot");
+    for (Path name : log.disk.list(log.folder)) {
+      boolean isReplacedAtomically = snapshot.isPresent() && name.toString().equals(own);
+      if (name.toString().endsWith(".snapshot") && !isReplacedAtomically) {
+        log.disk.delete(log.folder.resolve(name));
+      }
+    }
+    if (snapshot.isPresent()) {
+      AtomicFiles.replace(log.disk, log.folder.resolve(own), snapshot.get().slice());
     }
   }
 }
