@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -39,9 +40,9 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 public final class TieringFeature implements SimulatedFeature {
   private static final String ENABLE = "remote.storage.enable";
+  private static final String DELETE_ON_DISABLE = "remote.log.delete.on.disable";
   private static final String COPY_DISABLE = "remote.log.copy.disable";
-  static final Map<String, String> OFF =
-      Map.of(ENABLE, "false", "remote.log.delete.on.disable", "true");
+  static final Map<String, String> OFF = Map.of(ENABLE, "false", DELETE_ON_DISABLE, "true");
 
   private final Simulation simulation;
   private final Nodes nodes;
@@ -136,8 +137,12 @@ public final class TieringFeature implements SimulatedFeature {
   /** The operator has accepted the loss of what is only in the store, below the local starts. */
   private void noteSwitchOff(ClusterImage before, ClusterImage after) {
     for (String topic : topics) {
-      if (isSet(before, topic, ENABLE) && !isSet(after, topic, ENABLE)) {
-        for (TopicImage image : after.topicByName(topic).stream().toList()) {
+      for (TopicImage image : after.topicByName(topic).stream().toList()) {
+        // One entry can switch tiering off and on again, and then only the generation differs.
+        OptionalInt generation = RemoteSegmentsTopic.generation(before, image.id());
+        if (generation.isPresent()
+            && !generation.equals(RemoteSegmentsTopic.generation(after, image.id()))
+            && isSet(after, topic, DELETE_ON_DISABLE)) {
           switchedOff.add(topic);
           simulation.history().openTrim(image.id());
           nodes.later(0, () -> acceptLoss(image, after.version()));
