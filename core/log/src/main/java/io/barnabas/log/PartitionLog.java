@@ -320,7 +320,8 @@ public final class PartitionLog {
    *
    * @param leaderEpoch the epoch in which the caller leads or follows
    * @throws NotLeaderOrFollowerException if a later epoch has begun. Nothing was removed
-   * @throws KafkaStorageException if the disk is full. Nothing was removed
+   * @throws KafkaStorageException if the disk is full, or too many files are open. Nothing was
+   *     removed
    */
   public void truncateTo(long offset, int leaderEpoch) throws IOException {
     parts.truncation().truncateTo(offset, leaderEpoch);

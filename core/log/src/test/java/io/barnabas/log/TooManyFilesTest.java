@@ -12,7 +12,6 @@ import static io.barnabas.log.Samples.valuesOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
@@ -134,18 +133,20 @@ class TooManyFilesTest {
 
   /** With each number of free file descriptors, another step is the first that lacks one. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void aLogIsTruncatedWhollyOrLater(int freeDescriptors) {
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+  void aTruncationIsRefusedUntilEightDescriptorsAreFree(int freeDescriptors) {
     run((logs, log) -> {
       fill(log, 20);
       // The log's files are closed after this time without use.
       sleepSeconds(100);
       disk.limitOpenFiles(disk.openFiles() + freeDescriptors);
-      Throwable refusal = catchThrowable(() -> log.truncateTo(10, 0));
-      disk.limitOpenFiles(Integer.MAX_VALUE);
+      assertThatThrownBy(() -> log.truncateTo(10, 0)).isInstanceOf(KafkaStorageException.class);
+      assertThatThrownBy(() -> log.truncateFullyAndStartAt(20, 0))
+          .isInstanceOf(KafkaStorageException.class);
       assertThat(logs.failure()).isEmpty();
-      assertThat(valuesOf(log)).isEqualTo(expected(0, refusal == null ? 10 : 20));
+      disk.limitOpenFiles(disk.openFiles() + 8);
       log.truncateTo(10, 0);
+      disk.limitOpenFiles(Integer.MAX_VALUE);
       assertThat(valuesOf(log)).isEqualTo(expected(0, 10));
     });
   }

@@ -46,7 +46,7 @@ public final class SegmentSwap {
    * Replaces the files of old segments by that of a compacted segment, which must be fsynced. The
    * caller holds the maintenance lock.
    *
-   * @throws TooManyFilesException if the folder cannot be opened. No file has changed
+   * @throws TooManyFilesException if a file cannot be opened. The old segments are unchanged
    */
   public static void swapFiles(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
       throws IOException {

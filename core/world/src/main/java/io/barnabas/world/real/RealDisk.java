@@ -211,7 +211,10 @@ final class RealDisk implements Disk {
 
   @Override
   public void setLastModifiedMillis(Path path, long millis) throws IOException {
-    carriers.run(() -> Files.setLastModifiedTime(path, FileTime.fromMillis(millis)));
+    // The JDK opens the file for this.
+    var _ =
+        callDetectingFileLimits(
+            path, () -> Files.setLastModifiedTime(path, FileTime.fromMillis(millis)));
   }
 
   @Override

@@ -325,6 +325,7 @@ public final class SimulatedDisk implements Disk {
   @Override
   public void setLastModifiedMillis(Path path, long millis) throws IOException {
     enter(path);
+    checkOpenFiles(path);
     tree.file(path).setLastModifiedMillis(millis);
   }
 
