@@ -168,6 +168,7 @@ class JournalRemovalTest {
         // In these modes, the simulated disk can lose the file that is moving between two folders.
         journal = journalContents(pathsIn(DIRECTORY));
         journal.addAll(journalContents(pathsSetAside()));
+        assertThat(journal).as(when).hasSizeBetween(damage == Damage.NONE ? 0 : 2, 3);
       }
       assertThat(valuesAfterStart(ID)).as(when).containsExactly("value-0", REPLACEMENT);
       if (damage == Damage.NONE) {
