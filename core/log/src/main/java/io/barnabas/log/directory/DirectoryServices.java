@@ -220,6 +220,11 @@ public final class DirectoryServices {
     reserve.writeUsingReserveIfFull(() -> files.offsetCheckpoints().write(open));
   }
 
+  /** Runs a write, and repeats it with the reserved disk space if the disk is full. */
+  public void writeUsingReserveIfFull(ReservedSpace.Writing writing) throws IOException {
+    reserve.writeUsingReserveIfFull(writing);
+  }
+
   /**
    * Asks the housekeeper to checkpoint the recovery points and log start offsets now. Requests that
    * arrive before it begins share one checkpoint.

@@ -167,7 +167,8 @@ public final class LogTruncation {
 
   /**
    * Refuses a truncation while the process is at its limit of open files. A truncation opens files
-   * after its first change, and if it stops half-way, the data directory fails.
+   * after its first change, and if it stops half-way, the data directory fails. That can still
+   * happen if other threads take the descriptors meanwhile, because they are not reserved.
    */
   private void requireFreeDescriptors(int count) throws IOException {
     if (count > 0) {
@@ -396,8 +397,11 @@ public final class LogTruncation {
       segments.publishTruncated(old);
       throw e;
     }
-    if (old.startOffset() < offset && offset <= old.endOffset()) {
-      raiseStartDurably(offset, snapshot);
+    long keptEnd = Math.min(offset, old.endOffset());
+    // A snapshot describes only an empty log at its own offset. A log that continues with old
+    // records there would also hide from a tiered leader that they differ from the store's.
+    if (old.startOffset() < keptEnd && (snapshot.isEmpty() || offset == old.endOffset())) {
+      raiseStartDurably(keptEnd, snapshot);
     }
     flushes.journal().invalidateAllEntries();
     removeSegmentsFrom(old, 0, aside, old.indexOf(Math.max(offset, old.startOffset())) + 1);
@@ -428,9 +432,9 @@ public final class LogTruncation {
   }
 
   /**
-   * Checkpoints the offset of a restart as the log start offset, before any record is removed. A
-   * crash then cannot leave the log end offset below it. An in-sync replica may be elected after
-   * that crash, and would use those offsets again.
+   * Checkpoints an offset as the log start offset, before a restart removes any record. A crash
+   * then cannot leave the log end offset below it. An in-sync replica may be elected after that
+   * crash, and would use those offsets again.
    */
   private void raiseStartDurably(long offset, Optional<ByteBuffer> snapshot) throws IOException {
     try {
@@ -446,15 +450,16 @@ public final class LogTruncation {
 
   /** Replaces all producer snapshots by the one for a restarted log, or by none. */
   private void replaceSnapshots(long offset, Optional<ByteBuffer> snapshot) throws IOException {
-    String own = Segment.name(offset, ".snapshot");
-    for (Path name : log.disk.list(log.folder)) {
-      boolean isReplacedAtomically = snapshot.isPresent() && name.toString().equals(own);
-      if (name.toString().endsWith(".snapshot") && !isReplacedAtomically) {
-        log.disk.delete(log.folder.resolve(name));
-      }
-    }
+    Path own = log.folder.resolve(Segment.name(offset, ".snapshot"));
     if (snapshot.isPresent()) {
-      AtomicFiles.replace(log.disk, log.folder.resolve(own), snapshot.get().slice());
+      log.directory.writeUsingReserveIfFull(
+          () -> AtomicFiles.replace(log.disk, own, snapshot.get().slice()));
+    }
+    for (Path name : log.disk.list(log.folder)) {
+      Path file = log.folder.resolve(name);
+      if (name.toString().endsWith(".snapshot") && (snapshot.isEmpty() || !file.equals(own))) {
+        log.disk.delete(file);
+      }
     }
   }
 }
