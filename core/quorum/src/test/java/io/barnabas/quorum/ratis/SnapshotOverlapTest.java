@@ -25,7 +25,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,172 +42,190 @@ class SnapshotOverlapTest {
       new RatisTuning(2000, 3000, 20_000, 20 << 20, 10_000, 1 << 20);
 
   @TempDir Path root;
-  private TestNodes nodes;
-  private RaftServer.Division member;
-  private int port;
-  private RaftRpcRequestProto header;
-  private RaftLog log;
-  private long term;
-  private long snapshotIndex;
 
-  private void startObserver() throws IOException {
-    nodes = new TestNodes(root, TestNodes.tuning(), 1, 1);
+  private Member observer() throws IOException {
+    TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 1);
     nodes.start(1, 2);
-    replaceSender(1, 2);
     // A higher term keeps out any request of the real leader that is still on its way.
-    term = member.getInfo().getCurrentTerm() + 1;
+    Member member = new Member(nodes, 2, /* addedTerms= */ 1);
     for (int i = 0; i < 3; i++) {
-      appendEntry();
+      member.appendEntry();
     }
-    snapshotIndex = log.getNextIndex() - 2;
+    member.snapshotIndex = member.log.getNextIndex() - 2;
+    return member;
   }
 
-  private void startLeaderWithoutMajority() throws IOException {
-    nodes = new TestNodes(root, LONG_TIMEOUTS, 2, 0);
+  private Member leaderWithoutMajority() throws IOException {
+    TestNodes nodes = new TestNodes(root, LONG_TIMEOUTS, 2, 0);
     nodes.start(1, 2);
-    int leader = nodes.awaitActive();
-    replaceSender(3 - leader, leader);
-    term = member.getInfo().getCurrentTerm();
+    Member member = new Member(nodes, nodes.awaitActive(), /* addedTerms= */ 0);
     for (int i = 0; i < 3; i++) {
-      log.appendEntry(nextEntry().build()).join();
+      member.log.appendEntry(member.nextEntry().build()).join();
     }
-    snapshotIndex = log.getNextIndex() - 2;
-  }
-
-  /** Stops the sender once the receiver has a committed entry, so that the test can play it. */
-  private void replaceSender(int sender, int receiver) throws IOException {
-    nodes.commit("first");
-    nodes.get(receiver).witness().await(seen -> seen.entries().size() == 1);
-    member = Objects.requireNonNull(nodes.get(receiver).quorum().node().division());
-    port = nodes.options(receiver).port();
-    log = member.getRaftLog();
-    header =
-        RaftRpcRequestProto.newBuilder()
-            .setRequestorId(nodes.get(sender).quorum().node().id().toByteString())
-            .setReplyId(member.getId().toByteString())
-            .setRaftGroupId(
-                RaftGroupIdProto.newBuilder()
-                    .setId(member.getMemberId().getGroupId().toByteString()))
-            .build();
-    nodes.stop(sender);
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    nodes.close();
+    member.snapshotIndex = member.log.getNextIndex() - 2;
+    return member;
   }
 
   @Test
   void aLogThatHasTheSnapshotsLastEntryIsCommittedAndKept() throws IOException {
-    startObserver();
+    try (Member member = observer()) {
+      InstallSnapshotReplyProto reply = member.send(member.snapshot(member.term));
 
-    InstallSnapshotReplyProto reply = send(snapshot(term));
-
-    assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.ALREADY_INSTALLED);
-    assertThat(log.getLastCommittedIndex()).isEqualTo(snapshotIndex);
-    appendEntry();
-    assertThat(log.getFlushIndex()).isEqualTo(snapshotIndex + 2);
+      assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.ALREADY_INSTALLED);
+      assertThat(member.log.getLastCommittedIndex()).isEqualTo(member.snapshotIndex);
+      member.appendEntry();
+      assertThat(member.log.getFlushIndex()).isEqualTo(member.snapshotIndex + 2);
+    }
   }
 
   @Test
   void aLogThatHasTheSnapshotsLastEntryKeepsItsMembers() throws IOException {
-    startObserver();
-    RaftConfiguration before = member.getRaftConf();
+    try (Member member = observer()) {
+      RaftConfiguration before = member.division.getRaftConf();
 
-    // The first request commits the entry, and the repeated one finds it committed.
-    send(withOtherMembers(snapshot(term)));
-    send(withOtherMembers(snapshot(term)));
+      // The first request commits the entry, and the repeated one finds it committed.
+      member.send(member.withOtherMembers(member.snapshot(member.term)));
+      member.send(member.withOtherMembers(member.snapshot(member.term)));
 
-    assertThat(member.getRaftConf()).isSameAs(before);
+      assertThat(member.division.getRaftConf()).isSameAs(before);
+    }
   }
 
   @Test
   void aLogThatContradictsTheSnapshotIsTruncatedWhereTheSnapshotEnds() throws IOException {
-    startObserver();
+    try (Member member = observer()) {
+      InstallSnapshotReplyProto reply = member.send(member.snapshot(member.term + 1));
 
-    InstallSnapshotReplyProto reply = send(snapshot(term + 1));
-
-    assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
-    assertThat(log.getNextIndex()).isEqualTo(snapshotIndex);
+      assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+      assertThat(member.log.getNextIndex()).isEqualTo(member.snapshotIndex);
+    }
   }
 
   /** A leader that was paused can learn of its successor from a snapshot. */
   @Test
   void aLeaderStepsDownAndTruncatesForItsSuccessorsSnapshot() throws IOException {
-    startLeaderWithoutMajority();
-    assumeTrue(member.getInfo().isLeader(), "A slow machine has let the leader step down already");
+    try (Member member = leaderWithoutMajority()) {
+      assumeTrue(
+          member.division.getInfo().isLeader(),
+          "A slow machine has let the leader step down already");
 
-    InstallSnapshotReplyProto reply = send(snapshot(term + 1));
+      InstallSnapshotReplyProto reply = member.send(member.snapshot(member.term + 1));
 
-    assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
-    assertThat(log.getNextIndex()).isEqualTo(snapshotIndex);
+      assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+      assertThat(member.log.getNextIndex()).isEqualTo(member.snapshotIndex);
+    }
   }
 
   @Test
   void aDeposedLeadersSnapshotChangesNothing() throws IOException {
-    startObserver();
-    RaftConfiguration before = member.getRaftConf();
+    try (Member member = observer()) {
+      RaftConfiguration before = member.division.getRaftConf();
 
-    InstallSnapshotReplyProto reply = send(withOtherMembers(snapshot(term - 1)));
+      InstallSnapshotReplyProto reply =
+          member.send(member.withOtherMembers(member.snapshot(member.term - 1)));
 
-    assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.NOT_LEADER);
-    assertThat(log.getNextIndex()).isEqualTo(snapshotIndex + 2);
-    assertThat(member.getRaftConf()).isSameAs(before);
+      assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.NOT_LEADER);
+      assertThat(member.log.getNextIndex()).isEqualTo(member.snapshotIndex + 2);
+      assertThat(member.division.getRaftConf()).isSameAs(before);
+    }
   }
 
-  private LogEntryProto.Builder nextEntry() {
-    return LogEntryProto.newBuilder()
-        .setTerm(term)
-        .setIndex(log.getNextIndex())
-        .setMetadataEntry(MetadataProto.getDefaultInstance());
-  }
+  /** One of two nodes, to which the test sends requests in the name of the other. */
+  private static final class Member implements AutoCloseable {
+    private final TestNodes nodes;
+    private final int port;
+    private final RaftRpcRequestProto header;
+    final RaftServer.Division division;
+    final RaftLog log;
 
-  private void appendEntry() throws IOException {
-    AppendEntriesReplyProto reply =
-        member
-            .getRaftServer()
-            .appendEntries(
-                AppendEntriesRequestProto.newBuilder()
-                    .setServerRequest(header)
-                    .setLeaderTerm(term)
-                    .setPreviousLog(log.getLastEntryTermIndex().toProto())
-                    .addEntries(nextEntry())
-                    .build());
-    assertThat(reply.getResult()).isEqualTo(AppendEntriesReplyProto.AppendResult.SUCCESS);
-  }
+    /** The term of the uncommitted entries. */
+    final long term;
 
-  private InstallSnapshotRequestProto.Builder snapshot(long leaderTerm) {
-    InstallSnapshotRequestProto.Builder request =
-        InstallSnapshotRequestProto.newBuilder().setServerRequest(header).setLeaderTerm(leaderTerm);
-    request
-        .getSnapshotChunkBuilder()
-        .setRequestId("test")
-        .setTermIndex(TermIndex.valueOf(leaderTerm, snapshotIndex).toProto());
-    return request;
-  }
+    /** The index of the second uncommitted entry, once all three are appended. */
+    long snapshotIndex;
 
-  private InstallSnapshotRequestProto.Builder withOtherMembers(
-      InstallSnapshotRequestProto.Builder request) {
-    request
-        .getLastRaftConfigurationLogEntryProtoBuilder()
-        .getConfigurationEntryBuilder()
-        .addPeers(member.getPeer().getRaftPeerProto());
-    return request;
-  }
+    /** Stops the other node once this one has a committed entry. */
+    Member(TestNodes nodes, int node, int addedTerms) throws IOException {
+      int other = 3 - node;
+      this.nodes = nodes;
+      nodes.commit("first");
+      nodes.get(node).witness().await(seen -> seen.entries().size() == 1);
+      division = Objects.requireNonNull(nodes.get(node).quorum().node().division());
+      port = nodes.options(node).port();
+      log = division.getRaftLog();
+      header =
+          RaftRpcRequestProto.newBuilder()
+              .setRequestorId(nodes.get(other).quorum().node().id().toByteString())
+              .setReplyId(division.getId().toByteString())
+              .setRaftGroupId(
+                  RaftGroupIdProto.newBuilder()
+                      .setId(division.getMemberId().getGroupId().toByteString()))
+              .build();
+      nodes.stop(other);
+      term = division.getInfo().getCurrentTerm() + addedTerms;
+    }
 
-  /** Sends the request through the member's port, as a leader does. */
-  private InstallSnapshotReplyProto send(InstallSnapshotRequestProto.Builder request) {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(TestNodes.HOST, port).usePlaintext().build();
-    try {
-      CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
-      StreamObserver<InstallSnapshotRequestProto> call =
-          RaftServerProtocolServiceGrpc.newStub(channel).installSnapshot(new FirstReply(reply));
-      call.onNext(request.build());
-      call.onCompleted();
-      return reply.join();
-    } finally {
-      channel.shutdown();
+    @Override
+    public void close() throws IOException {
+      nodes.close();
+    }
+
+    LogEntryProto.Builder nextEntry() {
+      return LogEntryProto.newBuilder()
+          .setTerm(term)
+          .setIndex(log.getNextIndex())
+          .setMetadataEntry(MetadataProto.getDefaultInstance());
+    }
+
+    void appendEntry() throws IOException {
+      AppendEntriesReplyProto reply =
+          division
+              .getRaftServer()
+              .appendEntries(
+                  AppendEntriesRequestProto.newBuilder()
+                      .setServerRequest(header)
+                      .setLeaderTerm(term)
+                      .setPreviousLog(log.getLastEntryTermIndex().toProto())
+                      .addEntries(nextEntry())
+                      .build());
+      assertThat(reply.getResult()).isEqualTo(AppendEntriesReplyProto.AppendResult.SUCCESS);
+    }
+
+    InstallSnapshotRequestProto.Builder snapshot(long leaderTerm) {
+      InstallSnapshotRequestProto.Builder request =
+          InstallSnapshotRequestProto.newBuilder()
+              .setServerRequest(header)
+              .setLeaderTerm(leaderTerm);
+      request
+          .getSnapshotChunkBuilder()
+          .setRequestId("test")
+          .setTermIndex(TermIndex.valueOf(leaderTerm, snapshotIndex).toProto());
+      return request;
+    }
+
+    InstallSnapshotRequestProto.Builder withOtherMembers(
+        InstallSnapshotRequestProto.Builder request) {
+      request
+          .getLastRaftConfigurationLogEntryProtoBuilder()
+          .getConfigurationEntryBuilder()
+          .addPeers(division.getPeer().getRaftPeerProto());
+      return request;
+    }
+
+    /** Sends the request through the member's port, as a leader does. */
+    InstallSnapshotReplyProto send(InstallSnapshotRequestProto.Builder request) {
+      ManagedChannel channel =
+          NettyChannelBuilder.forAddress(TestNodes.HOST, port).usePlaintext().build();
+      try {
+        CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
+        StreamObserver<InstallSnapshotRequestProto> call =
+            RaftServerProtocolServiceGrpc.newStub(channel).installSnapshot(new FirstReply(reply));
+        call.onNext(request.build());
+        call.onCompleted();
+        return reply.join();
+      } finally {
+        channel.shutdown();
+      }
     }
   }
 
