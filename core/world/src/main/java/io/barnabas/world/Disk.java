@@ -109,6 +109,15 @@ public interface Disk {
   /** Opens a directory for a sequence of changes and fsyncs that must not stop half-way. */
   OpenDirectory openDirectory(Path directory) throws IOException;
 
+  /**
+   * A directory that holds its file descriptor until it is closed. Its fsyncs therefore succeed
+   * even if the process reaches its limit of open files meanwhile.
+   */
+  interface OpenDirectory extends Closeable {
+    /** Does the same as {@link Disk#fsyncDirectory}. */
+    void fsync() throws IOException;
+  }
+
   /** Returns the free space in bytes that this process may use on the file system of the path. */
   long usableBytes(Path path) throws IOException;
 

@@ -3,7 +3,6 @@ package io.barnabas.log.disk;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
-import io.barnabas.world.OpenDirectory;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
-import io.barnabas.world.OpenDirectory;
+import io.barnabas.world.Disk.OpenDirectory;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.barnabas.log.segment;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
-import io.barnabas.world.OpenDirectory;
+import io.barnabas.world.Disk.OpenDirectory;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,7 +7,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
-import io.barnabas.world.OpenDirectory;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;

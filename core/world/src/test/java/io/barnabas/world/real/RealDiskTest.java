@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.Disk;
+import io.barnabas.world.Disk.OpenDirectory;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.DiskFile.DiskFullException;
-import io.barnabas.world.OpenDirectory;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;
 import java.io.IOException;

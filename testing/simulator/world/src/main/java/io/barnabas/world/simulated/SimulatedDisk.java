@@ -2,7 +2,6 @@ package io.barnabas.world.simulated;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
-import io.barnabas.world.OpenDirectory;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.WriteThroughFile;
 import io.barnabas.world.simulated.filesystem.CrashMode;
