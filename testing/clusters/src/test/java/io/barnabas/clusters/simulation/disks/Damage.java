@@ -13,7 +13,9 @@ import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.clusters.simulation.operator.Upgrade;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
@@ -65,9 +67,13 @@ public final class Damage implements SimulatedFeature {
   private boolean hasFlipped;
   private boolean mayBeAtPreviousLevel;
 
+  /** The newest committed metadata, which is known here even while no node runs. */
+  private ClusterImage committed = ClusterImage.empty("");
+
   public Damage(Simulation run) {
     this.run = run;
     nodes = run.nodes();
+    nodes.onEntry((_, after, _) -> committed = after);
     scattered = new ScatteredFlips(run);
     mayBeAtPreviousLevel = run.has(Upgrade.NAME);
     isScattered = run.plan().has(ON_SEVERAL_NODES, 40);
@@ -156,13 +162,28 @@ public final class Damage implements SimulatedFeature {
   }
 
   private boolean removeFolder(ReplicaFiles files) throws IOException {
-    if (!isCheckpointed(files)) {
+    if (!isCheckpointed(files) || areOtherReplicasCorrupt(files.partition())) {
       return false;
     }
     DirectoryCopy.clear(files.disk(), files.folder());
     files.disk().delete(files.folder());
     files.disk().fsyncDirectory(files.folder().resolveSibling(""));
     return true;
+  }
+
+  /**
+   * A power failure can leave the other replicas with tails that they report as corrupt. If the
+   * last intact folder is lost then, the partition rightly waits for that folder or an operator.
+   */
+  private boolean areOtherReplicasCorrupt(TopicPartition partition) {
+    return committed
+        .topicByName(partition.topic())
+        .map(topic -> topic.partitions().get(partition.partition()))
+        .filter(state ->
+            state.replicas().stream()
+                .filter(id -> id != victim.getAsInt())
+                .allMatch(id -> state.healthOf(id) == ReplicaHealth.CORRUPT))
+        .isPresent();
   }
 
   /** A node learns of a new log's folder a moment after it has made it. */
