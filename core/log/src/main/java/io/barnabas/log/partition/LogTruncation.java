@@ -154,7 +154,11 @@ public final class LogTruncation {
       segments.enforceHeapLimit();
       truncatedWaiters = flushes.removeWaitersAbove(segments.state().endOffset());
     } catch (NotWrittenException e) {
-      throw new KafkaStorageException(log.id + " cannot be truncated yet: " + e.getMessage(), e);
+      throw new KafkaStorageException(
+          log.id
+              + " cannot be truncated, because the disk is full or too many files are open: "
+              + e.getMessage(),
+          e);
     } catch (IOException e) {
       throw lifecycle.handleIoError(e);
     } finally {
@@ -391,17 +395,12 @@ public final class LogTruncation {
       if (isNewCopy) {
         log.directory.spaceGuard().claimSpaceForRecords(1);
       } else {
+        raiseStartBeforeRestart(old, offset, snapshot);
         lowerCheckpoints(0, 0, aside);
       }
     } catch (NotWrittenException e) {
       segments.publishTruncated(old);
       throw e;
-    }
-    long keptEnd = Math.min(offset, old.endOffset());
-    // A snapshot describes only an empty log at its own offset. A log that continues with old
-    // records there would also hide from a tiered leader that they differ from the store's.
-    if (old.startOffset() < keptEnd && (snapshot.isEmpty() || offset == old.endOffset())) {
-      raiseStartDurably(keptEnd, snapshot);
     }
     flushes.journal().invalidateAllEntries();
     removeSegmentsFrom(old, 0, aside, old.indexOf(Math.max(offset, old.startOffset())) + 1);
@@ -432,19 +431,20 @@ public final class LogTruncation {
   }
 
   /**
-   * Checkpoints an offset as the log start offset, before a restart removes any record. A crash
-   * then cannot leave the log end offset below it. An in-sync replica may be elected after that
-   * crash, and would use those offsets again.
+   * Raises the log start offset towards the offset of a restart, for the checkpoint that precedes
+   * the removal of the records. A crash then cannot leave the log end offset below it. An in-sync
+   * replica may be elected after that crash, and would use those offsets again.
    */
-  private void raiseStartDurably(long offset, Optional<ByteBuffer> snapshot) throws IOException {
-    try {
-      replaceSnapshots(offset, snapshot);
+  private void raiseStartBeforeRestart(LogState old, long offset, Optional<ByteBuffer> snapshot)
+      throws IOException {
+    long start = Math.min(offset, old.endOffset());
+    // A snapshot describes only an empty log at its own offset. A log that continues with old
+    // records there would also hide from a tiered leader that they differ from the store's.
+    if (start > old.startOffset() && (snapshot.isEmpty() || offset == old.endOffset())) {
+      // The producer state of the old records must not survive without them.
+      replaceSnapshots(start, snapshot);
       log.disk.fsyncDirectory(log.folder);
-      var _ = segments.raiseStart(offset);
-      log.directory.checkpoint();
-    } catch (NotWrittenException e) {
-      // The restart goes on, because it frees disk space.
-      LOG.warn("The new log start offset of {} is written later: {}", log.id, e.getMessage());
+      var _ = segments.raiseStart(start);
     }
   }
 
