@@ -53,6 +53,10 @@ public final class QueuesFeature implements SimulatedFeature {
     producer = new QueueProducer(simulation, PRODUCER);
     redrives = new Redrives(simulation, producer);
     QueueCluster.SETTINGS.forEach(simulation.nodes()::set);
+    if (simulation.hasSlowFsyncs()) {
+      // A follower that has missed a deletion restarts its log, and must finish before the next.
+      simulation.nodes().set("share.coordinator.state.topic.prune.interval.ms", "2000");
+    }
     simulation.nodes().onEntry((before, after, _) -> noteLeaderships(before, after));
   }
 

@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.records;
 
+import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.ReplicaFiles;
 import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
@@ -7,6 +8,7 @@ import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.records.Producer.Task;
 import java.io.IOException;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -75,9 +77,14 @@ public final class Compaction implements SimulatedFeature {
 
   @Override
   public void awaitProgress() {
+    BooleanSupplier hasCompacted = () -> replicas().allMatch(replica -> replica.compactedEnd() > 0);
+    if (run.hasSlowFsyncs()) {
+      // A replica that was copied again compacts dozens of segments, each with several fsyncs.
+      run.awaitBriefly(ClusterRun.RECOVERY_MS, hasCompacted);
+    }
     run.await(
         "all replicas have compacted",
-        () -> replicas().allMatch(replica -> replica.compactedEnd() > 0),
+        hasCompacted,
         () -> producer.state() + " " + run.partition(PARTITION));
   }
 }
