@@ -63,7 +63,9 @@ public final class Streams implements SimulatedFeature {
       nodes.set("replica.fetch.response.max.bytes", Integer.toString(1_000 + run.below(2_000)));
     }
     if (run.plan().has("small fetches", 20)) {
-      nodes.set("replica.fetch.max.bytes", Integer.toString(100 + run.below(900)));
+      // With one batch for each slow fsync, a follower would hardly be faster than the clients.
+      int minBytes = run.hasSlowFsyncs() ? 400 : 100;
+      nodes.set("replica.fetch.max.bytes", Integer.toString(minBytes + run.below(900)));
     }
   }
 
