@@ -111,7 +111,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     this.path = path;
     this.directoryLock = directoryLock;
     retentionCheckIntervalMs = options.retentionCheckIntervalMs();
-    disk = new WatchedDisk(world.disk(), world.clock());
+    disk = new WatchedDisk(world.disk(), world);
     reserve = new ReservedSpace(disk.unwatched(), path);
     reserve.releaseIfDiskIsFull();
     // A killed process may have renamed or removed a folder without an fsync. A later power failure

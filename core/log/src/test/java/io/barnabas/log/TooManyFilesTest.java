@@ -16,10 +16,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -149,6 +152,93 @@ class TooManyFilesTest {
       disk.limitOpenFiles(Integer.MAX_VALUE);
       assertThat(valuesOf(log)).isEqualTo(expected(0, 10));
     });
+  }
+
+  /** Each round reaches the limit a millisecond later, until the truncation has ended by then. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTruncationThatHasBegunWaitsForADescriptor(boolean isRestart) {
+    run((logs, _) -> {
+      int waits = 0;
+      for (int round = 0; ; round++) {
+        PartitionLog log = logWithClosedFiles(logs, round + 1);
+        WorldThread others = reachTheLimitFor(round, 3);
+        long begunNanos = world.clock().nanoTime();
+        boolean isTruncated = tryToTruncate(log, isRestart);
+        boolean hasWaited = world.clock().nanoTime() - begunNanos > TimeUnit.SECONDS.toNanos(3);
+        others.join();
+        assertThat(logs.failure()).as("round %s", round).isEmpty();
+        if (!isTruncated) {
+          assertThat(valuesOf(log)).isEqualTo(expected(0, 20));
+          continue;
+        }
+        assertThat(log.view().logEndOffset()).isEqualTo(isRestart ? 30 : 10);
+        assertThat(valuesOf(log)).isEqualTo(expected(0, isRestart ? 0 : 10));
+        if (!hasWaited) {
+          break;
+        }
+        waits++;
+      }
+      assertThat(waits).isGreaterThan(10);
+    });
+  }
+
+  @Test
+  void aTruncationDoesNotHoldItsLocksForAsLongAsTheLimitLasts() {
+    run((logs, _) -> {
+      PartitionLog log = logWithClosedFiles(logs, 1);
+      WorldThread others = reachTheLimitFor(15, 60);
+      long begunNanos = world.clock().nanoTime();
+      assertThat(tryToTruncate(log, false)).isFalse();
+      assertThat(TimeUnit.NANOSECONDS.toSeconds(world.clock().nanoTime() - begunNanos))
+          .isEqualTo(10);
+      others.join();
+      assertThat(logs.failure()).isEmpty();
+      assertThat(valuesOf(log)).isEqualTo(expected(0, 20));
+      assertThat(disk.list(DIRECTORY))
+          .noneMatch(name -> disk.exists(DIRECTORY.resolve(name).resolve("unaccepted-loss")));
+    });
+  }
+
+  /** Returns a log with 20 acknowledged records, so that a truncation also sets records aside. */
+  private PartitionLog logWithClosedFiles(LogDirectory logs, int partition) throws Exception {
+    PartitionLog log =
+        logs.openOrCreate(
+            new TopicIdPartition(ID.topicId(), partition, ID.topic()),
+            config("segment.bytes", "310", "retention.ms", "-1"));
+    log.watchHighWatermark(() -> log.view().logEndOffset());
+    fill(log, 20);
+    sleepSeconds(100);
+    return log;
+  }
+
+  /** Makes each disk operation take a millisecond, and lets no file be opened for a while. */
+  private WorldThread reachTheLimitFor(int afterMs, long seconds) {
+    disk.slowDown(DelayRange.ofMicros(1_000, 1_000));
+    return world
+        .threads()
+        .startPlatform(
+            "others",
+            () -> {
+              world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(afterMs));
+              disk.limitOpenFiles(0);
+              sleepSeconds(seconds);
+              disk.limitOpenFiles(Integer.MAX_VALUE);
+              disk.heal();
+            });
+  }
+
+  private static boolean tryToTruncate(PartitionLog log, boolean isRestart) throws IOException {
+    try {
+      if (isRestart) {
+        log.truncateFullyAndStartAt(30, 0);
+      } else {
+        log.truncateTo(10, 0);
+      }
+      return true;
+    } catch (KafkaStorageException e) {
+      return false;
+    }
   }
 
   @ParameterizedTest

@@ -153,20 +153,67 @@ class TruncatedLogTest {
     }
   }
 
-  /** Fills a log on a new disk, and returns whether its restart ends before the disk operation. */
+  /**
+   * The log of a tiered partition knows the producers of its earlier records only from a snapshot.
+   * After the crash, another leader makes it truncate its local records.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {20, 30})
+  void aCrashInARestartKeepsTheProducersOfTieredRecords(int offset) {
+    for (CrashMode mode : CrashMode.values()) {
+      int operation = 0;
+      while (!restartsBeforeCrash(
+          offset,
+          mode,
+          operation++,
+          (world, log) -> {
+            fillWithProducer(world, log);
+            ByteBuffer snapshot = log.parts().producers().snapshotAt(10);
+            log.truncateFullyAndStartAt(10, Optional.of(snapshot), 0);
+            fill(log, 20);
+            return Optional.of(snapshot);
+          })) {
+        String when = "%s at operation %s".formatted(mode, operation);
+        run((_, log) -> {
+          log.truncateTo(Math.max(12, log.view().logStartOffset()), 0);
+          assertThat(log.producers()).as(when).hasSize(1);
+        });
+      }
+    }
+  }
+
+  private static void fillWithProducer(SimulatedWorld world, PartitionLog log) throws IOException {
+    log.append(Samples.idempotent(7, 0, 0, 1), Samples.CLIENT);
+    fillWithJournal(world, log);
+  }
+
+  private interface Filling {
+    /** Fills a log, and returns the producer snapshot for its restart. */
+    Optional<ByteBuffer> run(SimulatedWorld world, PartitionLog log) throws IOException;
+  }
+
   private boolean restartsBeforeCrash(
       int offset, boolean hasSnapshot, CrashMode mode, int operation) {
+    return restartsBeforeCrash(
+        offset,
+        mode,
+        operation,
+        (world, log) -> {
+          fillWithProducer(world, log);
+          return hasSnapshot
+              ? Optional.of(log.parts().producers().snapshotAt(offset))
+              : Optional.empty();
+        });
+  }
+
+  /** Fills a log on a new disk, and returns whether its restart ends before the disk operation. */
+  private boolean restartsBeforeCrash(int offset, CrashMode mode, int operation, Filling filling) {
     disk = new SimulatedDisk(1L << 30);
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     RunEnd end =
         world.run(() -> {
           PartitionLog log = open(world).openOrCreate(ID, CONFIG);
-          log.append(Samples.idempotent(7, 0, 0, 1), Samples.CLIENT);
-          fillWithJournal(world, log);
-          Optional<ByteBuffer> snapshot =
-              hasSnapshot
-                  ? Optional.of(log.parts().producers().snapshotAt(offset))
-                  : Optional.empty();
+          Optional<ByteBuffer> snapshot = filling.run(world, log);
           disk.crashAtOperation(disk.operations() + operation, mode);
           log.truncateFullyAndStartAt(offset, snapshot, 0);
         });

@@ -70,7 +70,8 @@ public final class DirectoryServices {
     this.failure = failure;
     this.reserve = reserve;
     this.open = open;
-    setAsideFolders = new DamagedFolders(world, disk.unwatched(), directory.path(), reserve);
+    setAsideFolders =
+        new DamagedFolders(world, disk.watchedSeparately(), directory.path(), reserve);
     heap = HeapBudgets.of(world.heap(), options.heap());
     codecBuffers = new CodecBuffers(world.threads().processors());
     coldReads = new ColdReads(world);

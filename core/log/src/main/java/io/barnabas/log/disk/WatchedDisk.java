@@ -3,6 +3,7 @@ package io.barnabas.log.disk;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.World;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,11 +23,27 @@ import java.util.Optional;
  */
 public final class WatchedDisk implements Disk {
   private final Disk disk;
+  private final Clock clock;
   private final OldestDiskCall calls;
+  private final DescriptorWait descriptors;
 
-  public WatchedDisk(Disk disk, Clock clock) {
+  public WatchedDisk(Disk disk, World world) {
+    this(disk, world.clock(), new DescriptorWait(world));
+  }
+
+  private WatchedDisk(Disk disk, Clock clock, DescriptorWait descriptors) {
     this.disk = disk;
+    this.clock = clock;
+    this.descriptors = descriptors;
     calls = new OldestDiskCall(clock);
+  }
+
+  /**
+   * Runs a task that cannot stop half-way. Its calls to this disk wait for a limited time if too
+   * many files are open. That wait does not count as a disk call.
+   */
+  public void runWaitingForDescriptors(Housekeeper.Task task) throws IOException {
+    descriptors.runTask(task);
   }
 
   /** Returns how long the oldest pending disk call has been running, or 0 if there is none. */
@@ -45,6 +62,14 @@ public final class WatchedDisk implements Disk {
    */
   public Disk unwatched() {
     return disk;
+  }
+
+  /**
+   * Returns a disk whose calls do not count for this one's measurements. Unlike {@link #unwatched},
+   * it waits inside {@link #runWaitingForDescriptors}.
+   */
+  public Disk watchedSeparately() {
+    return new WatchedDisk(disk, clock, descriptors);
   }
 
   /**
@@ -73,14 +98,19 @@ public final class WatchedDisk implements Disk {
     }
   }
 
+  /** Measures a call that needs a file descriptor. */
+  private <T> T measureOpen(Call<T> call) throws IOException {
+    return descriptors.open(() -> measureCall(call));
+  }
+
   @Override
   public WatchedFile openForRead(Path path) throws IOException {
-    return new WatchedFile(measureCall(() -> disk.openForRead(path)), calls);
+    return new WatchedFile(measureOpen(() -> disk.openForRead(path)), calls);
   }
 
   @Override
   public WatchedFile openForAppend(Path path) throws IOException {
-    return new WatchedFile(measureCall(() -> disk.openForAppend(path)), calls);
+    return new WatchedFile(measureOpen(() -> disk.openForAppend(path)), calls);
   }
 
   @Override
@@ -92,17 +122,15 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public void createDirectories(Path path) throws IOException {
-    int begun = calls.beginCall();
-    try {
+    measureOpen(() -> {
       disk.createDirectories(path);
-    } finally {
-      calls.endCall(begun);
-    }
+      return path;
+    });
   }
 
   @Override
   public List<Path> list(Path directory) throws IOException {
-    return measureCall(() -> disk.list(directory));
+    return measureOpen(() -> disk.list(directory));
   }
 
   @Override
@@ -167,12 +195,10 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public void setLastModifiedMillis(Path path, long millis) throws IOException {
-    int begun = calls.beginCall();
-    try {
+    measureOpen(() -> {
       disk.setLastModifiedMillis(path, millis);
-    } finally {
-      calls.endCall(begun);
-    }
+      return path;
+    });
   }
 
   @Override
@@ -207,17 +233,15 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public void fsyncDirectory(Path directory) throws IOException {
-    int begun = calls.beginCall();
-    try {
+    measureOpen(() -> {
       disk.fsyncDirectory(directory);
-    } finally {
-      calls.endCall(begun);
-    }
+      return directory;
+    });
   }
 
   @Override
   public OpenDirectory openDirectory(Path directory) throws IOException {
-    return new WatchedDirectory(measureCall(() -> disk.openDirectory(directory)), calls);
+    return new WatchedDirectory(measureOpen(() -> disk.openDirectory(directory)), calls);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.barnabas.log.partition;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.directory.DamagedFolders;
 import io.barnabas.log.disk.AtomicFiles;
+import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.producer.ProducerTimes;
@@ -18,19 +19,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Durably truncates a log, while it holds all of the log's locks. It lowers the checkpoints first,
- * so that a full disk leaves the log unchanged.
+ * so that a full disk stops it before it removes any segment.
  */
 public final class LogTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
   /** The number of file descriptors that must be free before a truncation begins. */
   private static final int NEEDED_DESCRIPTORS = 8;
+
+  private static final String SNAPSHOT = ".snapshot";
 
   private final LogContext log;
   private final LogSegments segments;
@@ -71,10 +75,6 @@ public final class LogTruncation {
     FETCHED_AGAIN
   }
 
-  private interface Truncation {
-    void run() throws IOException;
-  }
-
   /**
    * Treats all current records as possibly acknowledged, so that a truncation sets them aside
    * instead of deleting them. After a crash the checkpointed high watermark is seconds old, and
@@ -109,9 +109,9 @@ public final class LogTruncation {
             return;
           }
           if (offset < old.segments().getFirst().baseOffset) {
-            emptyAndRestartAt(offset, Optional.empty(), removed);
+            runWithDescriptors(() -> emptyAndRestartAt(offset, Optional.empty(), removed));
           } else {
-            truncate(old, offset, removed);
+            runWithDescriptors(() -> truncate(old, offset, removed));
           }
         });
   }
@@ -126,7 +126,9 @@ public final class LogTruncation {
       throw new KafkaStorageException(
           "The producer snapshot for offset %s of %s is corrupt".formatted(offset, log.id));
     }
-    runUnderAllLocks(leaderEpoch, () -> emptyAndRestartAt(offset, snapshot, Removed.LOST));
+    runUnderAllLocks(
+        leaderEpoch,
+        () -> runWithDescriptors(() -> emptyAndRestartAt(offset, snapshot, Removed.LOST)));
   }
 
   /**
@@ -135,10 +137,13 @@ public final class LogTruncation {
    */
   public void truncateToFetchAgain(long offset, int leaderEpoch) throws IOException {
     runUnderAllLocks(
-        leaderEpoch, () -> emptyAndRestartAt(offset, Optional.empty(), Removed.FETCHED_AGAIN));
+        leaderEpoch,
+        () ->
+            runWithDescriptors(
+                () -> emptyAndRestartAt(offset, Optional.empty(), Removed.FETCHED_AGAIN)));
   }
 
-  private void runUnderAllLocks(int leaderEpoch, Truncation truncation) throws IOException {
+  private void runUnderAllLocks(int leaderEpoch, Housekeeper.Task truncation) throws IOException {
     List<Runnable> truncatedWaiters = List.of();
     // All locks are needed, so that no running flush or seal describes the removed records
     // afterwards.
@@ -170,10 +175,15 @@ public final class LogTruncation {
   }
 
   /**
-   * Refuses a truncation while the process is at its limit of open files. A truncation opens files
-   * after its first change, and if it stops half-way, the data directory fails. That can still
-   * happen if other threads take the descriptors meanwhile, because they are not reserved.
+   * Runs a truncation, unless the process is at its limit of open files. A truncation opens files
+   * after its first change, and if it stops half-way, the data directory fails. So it waits if
+   * other threads take the free descriptors meanwhile.
    */
+  private void runWithDescriptors(Housekeeper.Task truncation) throws IOException {
+    requireFreeDescriptors(NEEDED_DESCRIPTORS);
+    log.disk.runWaitingForDescriptors(truncation);
+  }
+
   private void requireFreeDescriptors(int count) throws IOException {
     if (count > 0) {
       try (OpenDirectory _ = log.disk.openDirectory(log.folder)) {
@@ -185,7 +195,6 @@ public final class LogTruncation {
   }
 
   private void truncate(LogState old, long offset, Removed removed) throws IOException {
-    requireFreeDescriptors(NEEDED_DESCRIPTORS);
     int keep = old.indexOf(offset);
     BatchCursor first = old.segments().get(keep).findBatch(offset, old.bytesOf(keep));
     long end = first == null ? offset : Math.min(offset, first.baseOffset());
@@ -277,7 +286,7 @@ public final class LogTruncation {
    *
    * @param recoveryPoint the offset below which the truncation changes nothing
    * @param end the lowest log end offset that a crash during the truncation can leave
-   * @throws NotWrittenException if the disk is full. The log is unchanged
+   * @throws NotWrittenException if the disk is full. No segment has changed
    */
   private void lowerCheckpoints(long recoveryPoint, long end, Optional<SetAsideFiles> aside)
       throws IOException {
@@ -384,7 +393,6 @@ public final class LogTruncation {
 
   private void emptyAndRestartAt(long offset, Optional<ByteBuffer> snapshot, Removed removed)
       throws IOException {
-    requireFreeDescriptors(NEEDED_DESCRIPTORS);
     LogState old = segments.state();
     Optional<SetAsideFiles> aside = setAsideAcknowledgedRecords(old, offset, removed);
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
@@ -406,7 +414,7 @@ public final class LogTruncation {
     removeSegmentsFrom(old, 0, aside, old.indexOf(Math.max(offset, old.startOffset())) + 1);
     try {
       // This precedes the new segment, so that a crash cannot leave it without its producer state.
-      replaceSnapshots(offset, snapshot);
+      prepareSnapshots(offset, snapshot);
     } catch (NotWrittenException e) {
       // The old segments are already gone, so this must not count as a write that changed nothing.
       throw new IOException(e.getMessage(), e);
@@ -414,6 +422,9 @@ public final class LogTruncation {
     Segment fresh = new Segment(log.disk, log.folder, offset, log.nowMs());
     fresh.file.fsync();
     log.disk.fsyncDirectory(log.folder);
+    if (snapshot.isPresent()) {
+      deleteSnapshots(name -> !name.equals(Segment.name(offset, SNAPSHOT)));
+    }
     fresh.file.enableIdleClosing(log.directory.openFiles());
     epochs.clear();
     producers.reset(snapshot);
@@ -439,26 +450,35 @@ public final class LogTruncation {
       throws IOException {
     long start = Math.min(offset, old.endOffset());
     // A snapshot describes only an empty log at its own offset. A log that continues with old
-    // records there would also hide from a tiered leader that they differ from the store's.
+    // records there would also hide from a tiered leader that they differ from the store's. Such a
+    // log uses no offset again, because a tiered leader continues after the store's records.
     if (start > old.startOffset() && (snapshot.isEmpty() || offset == old.endOffset())) {
-      // The producer state of the old records must not survive without them.
-      replaceSnapshots(start, snapshot);
+      // Recovery must not use the producer state of the old records once they are gone.
+      prepareSnapshots(start, snapshot);
       log.disk.fsyncDirectory(log.folder);
       var _ = segments.raiseStart(start);
     }
   }
 
-  /** Replaces all producer snapshots by the one for a restarted log, or by none. */
-  private void replaceSnapshots(long offset, Optional<ByteBuffer> snapshot) throws IOException {
-    Path own = log.folder.resolve(Segment.name(offset, ".snapshot"));
+  /**
+   * Makes the snapshot of a restart the log's newest, or deletes all snapshots if the restart has
+   * none. Older snapshots stay beside it: if a crash interrupts the restart, only they have the
+   * producers of the records in tiered storage.
+   */
+  private void prepareSnapshots(long offset, Optional<ByteBuffer> snapshot) throws IOException {
+    String own = Segment.name(offset, SNAPSHOT);
     if (snapshot.isPresent()) {
       log.directory.writeUsingReserveIfFull(
-          () -> AtomicFiles.replace(log.disk, own, snapshot.get().slice()));
+          () -> AtomicFiles.replace(log.disk, log.folder.resolve(own), snapshot.get().slice()));
     }
+    // The names have the same length, so they sort by their offsets.
+    deleteSnapshots(name -> snapshot.isEmpty() || name.compareTo(own) > 0);
+  }
+
+  private void deleteSnapshots(Predicate<String> names) throws IOException {
     for (Path name : log.disk.list(log.folder)) {
-      Path file = log.folder.resolve(name);
-      if (name.toString().endsWith(".snapshot") && (snapshot.isEmpty() || !file.equals(own))) {
-        log.disk.delete(file);
+      if (name.toString().endsWith(SNAPSHOT) && names.test(name.toString())) {
+        log.disk.delete(log.folder.resolve(name));
       }
     }
   }

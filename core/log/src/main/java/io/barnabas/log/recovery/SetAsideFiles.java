@@ -16,12 +16,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes one set-aside folder, with the bytes that one event removes from a log and the reason for
  * that. Not thread-safe.
  */
 public final class SetAsideFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(SetAsideFiles.class);
+
   /** The name of the file in a set-aside folder that explains why the folder exists. */
   public static final String REASON = "reason.txt";
 
@@ -131,7 +135,7 @@ public final class SetAsideFiles {
   /**
    * Durably creates the set-aside folder with its reason file.
    *
-   * @throws NotWrittenException if the disk is full, in which case no folder remains
+   * @throws NotWrittenException if the disk is full, in which case the folder is cancelled
    */
   public void createFolder() throws IOException {
     write(() -> {});
@@ -174,6 +178,8 @@ public final class SetAsideFiles {
   /** Copies byte ranges of a segment into a new file, and fsyncs that file. */
   static void copy(Disk disk, Segment segment, List<Range> parts, Path target) throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, segment.size()));
+    // An earlier attempt may have left a part of the copy.
+    disk.delete(target);
     try (DiskFile file = disk.openForAppend(target)) {
       for (Range part : parts) {
         for (long at = part.from; at < part.to; at += CHUNK_BYTES) {
@@ -241,8 +247,18 @@ public final class SetAsideFiles {
     listener.onFolderComplete(folder);
   }
 
-  /** Deletes the set-aside folder, which must contain only copies. */
+  /**
+   * Deletes the set-aside folder, which must contain only copies. If too many files are open to
+   * list it, the copies stay, but they report no loss.
+   */
   public void cancel() throws IOException {
-    Disk.deleteWithFiles(disk, folder);
+    if (disk.exists(folder)) {
+      disk.delete(folder.resolve(UNACCEPTED_LOSS));
+    }
+    try {
+      Disk.deleteWithFiles(disk, folder);
+    } catch (TooManyFilesException e) {
+      LOG.warn("{} is not needed, but could not be removed: {}", folder, e.getMessage());
+    }
   }
 }

@@ -60,7 +60,7 @@ class JournalMemoryTest {
       journal =
           new Journal(
               world,
-              new WatchedDisk(world.disk(), world.clock()),
+              new WatchedDisk(world.disk(), world),
               directory,
               new JournalOptions(FILE_BYTES, 2, FILE_BYTES, 0),
               JournalMarker.NONE,

@@ -18,7 +18,7 @@ class JournalSpaceManagerTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     world.run(() -> {
       JournalOptions options = JournalOptions.ofBytes(1 << 20);
-      WatchedDisk disk = new WatchedDisk(world.disk(), world.clock());
+      WatchedDisk disk = new WatchedDisk(world.disk(), world);
       JournalFiles files = new JournalFiles(disk, Path.of("/data"), options, 1);
       JournalSpaceManager keeper =
           new JournalSpaceManager(

@@ -26,7 +26,7 @@ class SegmentFileTest {
     SimulatedDisk disk = new SimulatedDisk(1L << 30);
     Path folder = Path.of("/data");
     disk.createDirectories(folder);
-    SegmentFile file = new SegmentFile(new WatchedDisk(disk, world.clock()), folder, 0, ".log");
+    SegmentFile file = new SegmentFile(new WatchedDisk(disk, world), folder, 0, ".log");
     file.enableIdleClosing(new OpenFiles());
     AtomicBoolean done = new AtomicBoolean();
     WorldThread closer =
