@@ -4,6 +4,7 @@ import io.barnabas.reports.node.DiskReport;
 import io.barnabas.reports.node.DiskState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
@@ -16,8 +17,8 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
  */
 public record BrokerDisks(long bytes, List<String> failed, List<String> full, List<String> hung) {
   /**
-   * The free space at which a full node accepts records again. On a small disk, a fraction of the
-   * disk's size is enough.
+   * The least free space at which a full node accepts records again. On a small disk, a fraction of
+   * the disk's size is enough.
    */
   private static final long ENOUGH_BYTES = 128L << 20;
 
@@ -34,16 +35,19 @@ public record BrokerDisks(long bytes, List<String> failed, List<String> full, Li
   }
 
   /**
-   * Returns a copy that lists the hung directories in the node's disk reports. Kafka's
-   * DescribeLogDirs cannot express a hung disk.
+   * Returns a copy with the hung and full directories in the node's disk reports. Kafka's
+   * DescribeLogDirs cannot express a hung disk, or the free space that a large journal needs.
    */
-  BrokerDisks withHungDirectories(List<DiskReport> reports) {
-    List<String> silent =
-        reports.stream()
-            .filter(it -> it.state() == DiskState.HUNG)
-            .map(DiskReport::directory)
-            .toList();
-    return new BrokerDisks(bytes, failed, full, silent);
+  BrokerDisks withReports(List<DiskReport> reports) {
+    return new BrokerDisks(
+        bytes,
+        failed,
+        Stream.concat(full.stream(), directoriesIn(DiskState.FULL, reports)).distinct().toList(),
+        directoriesIn(DiskState.HUNG, reports).toList());
+  }
+
+  private static Stream<String> directoriesIn(DiskState state, List<DiskReport> reports) {
+    return reports.stream().filter(it -> it.state() == state).map(DiskReport::directory);
   }
 
   static BrokerDisks of(DescribeLogDirsResponse response) {

@@ -2,6 +2,8 @@ package io.barnabas.admin.cluster;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.reports.node.DiskReport;
+import io.barnabas.reports.node.DiskState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -34,6 +36,21 @@ public record LogDirView(
   /** Returns the data directories of the given brokers, sorted by node and path. */
   public static List<LogDirView> list(Admin admin, Collection<Integer> brokers) {
     return of(new TreeMap<>(Blocking.await(admin.describeLogDirs(brokers).allDescriptions())));
+  }
+
+  /** Returns a copy that is also full if the node's own report says so. */
+  public LogDirView withReport(DiskReport report) {
+    return new LogDirView(
+        node,
+        directory,
+        state,
+        isFull || report.state() == DiskState.FULL,
+        isCordoned,
+        replicas,
+        bytes,
+        totalBytes,
+        usableBytes,
+        bytesByTopic);
   }
 
   private static List<LogDirView> of(SortedMap<Integer, Map<String, LogDirDescription>> byNode) {

@@ -396,7 +396,7 @@ public final class NodeProbe implements Closeable {
         .forEach((id, body) -> disks.put(id, BrokerDisks.of((DescribeLogDirsResponse) body)));
     reports(connected.stream().filter(it -> disks.containsKey(it.id())).toList(), new NodeQuery())
         .forEach((id, report) ->
-            disks.computeIfPresent(id, (_, its) -> its.withHungDirectories(report.disks())));
+            disks.computeIfPresent(id, (_, its) -> its.withReports(report.disks())));
     return disks;
   }
 

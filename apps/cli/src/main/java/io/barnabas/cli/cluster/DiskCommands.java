@@ -53,9 +53,10 @@ final class DiskCommands {
       silent.forEach(it -> out.warn(it.message()));
       brokers.removeAll(silent.stream().map(MissingNode::node).toList());
       isComplete = silent.isEmpty();
-      List<LogDirView> views = LogDirView.list(admin, brokers);
       Map<Integer, NodeReport> nodes = responses.byNode();
-      List<Row> rows = views.stream().map(view -> new Row(view, strays(view, nodes))).toList();
+      List<Row> rows =
+          LogDirView.list(admin, brokers).stream().map(view -> row(view, nodes)).toList();
+      List<LogDirView> views = rows.stream().map(Row::view).toList();
       out.show(
           rows,
           () -> {
@@ -69,13 +70,13 @@ final class DiskCommands {
       return isComplete ? 0 : 1;
     }
 
-    private static Optional<DiskReport.Strays> strays(
-        LogDirView view, Map<Integer, NodeReport> nodes) {
+    private static Row row(LogDirView view, Map<Integer, NodeReport> nodes) {
       return Optional.ofNullable(nodes.get(view.node())).stream()
           .flatMap(node -> node.disks().stream())
           .filter(disk -> disk.directory().equals(view.directory()))
           .findFirst()
-          .flatMap(DiskReport::strays);
+          .map(disk -> new Row(view.withReport(disk), disk.strays()))
+          .orElseGet(() -> new Row(view, Optional.empty()));
     }
 
     private static String line(LogDirView view, DiskReport.Strays strays) {

@@ -45,7 +45,7 @@ final class VerdictRules {
         SimulatedBugs.rule(
             "A cluster whose disks hang is not healthy",
             "healthy although a producer",
-            Mutation.replaceBody(BrokerDisks.class, "withHungDirectories", "return this;"),
+            Mutation.replaceBody(BrokerDisks.class, "withReports", "return this;"),
             "!features",
             "a lasting outage",
             "the disks hang",
