@@ -161,6 +161,7 @@ class TooManyFilesTest {
     run((logs, _) -> {
       int waits = 0;
       for (int round = 0; ; round++) {
+        assertThat(round).as("the rounds until a truncation ends in time").isLessThan(1_000);
         PartitionLog log = logWithClosedFiles(logs, round + 1);
         WorldThread others = reachTheLimitFor(round, 3);
         long begunNanos = world.clock().nanoTime();

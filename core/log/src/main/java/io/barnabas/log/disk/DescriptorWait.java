@@ -20,11 +20,6 @@ final class DescriptorWait {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** A disk call that needs a file descriptor. */
-  interface Open<T> {
-    T run() throws IOException;
-  }
-
   private final World world;
 
   /** How long the current thread's task has waited. It is bound only inside {@link #runTask}. */
@@ -45,7 +40,7 @@ final class DescriptorWait {
   }
 
   /** Makes a disk call. Inside {@link #runTask}, repeats it while too many files are open. */
-  <T> T open(Open<T> call) throws IOException {
+  <T> T open(WatchedDisk.Call<T> call) throws IOException {
     while (true) {
       try {
         return call.run();

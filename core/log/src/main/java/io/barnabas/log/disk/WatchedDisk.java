@@ -85,7 +85,8 @@ public final class WatchedDisk implements Disk {
     }
   }
 
-  private interface Call<T> {
+  /** A call to the underlying disk. */
+  interface Call<T> {
     T run() throws IOException;
   }
 

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -423,7 +422,7 @@ public final class LogTruncation {
     fresh.file.fsync();
     log.disk.fsyncDirectory(log.folder);
     if (snapshot.isPresent()) {
-      deleteSnapshots(name -> !name.equals(Segment.name(offset, SNAPSHOT)));
+      SegmentFiles.deleteSnapshotsBelow(log.disk, log.folder, offset);
     }
     fresh.file.enableIdleClosing(log.directory.openFiles());
     epochs.clear();
@@ -450,8 +449,9 @@ public final class LogTruncation {
       throws IOException {
     long start = Math.min(offset, old.endOffset());
     // A snapshot describes only an empty log at its own offset. A log that continues with old
-    // records there would also hide from a tiered leader that they differ from the store's. Such a
-    // log uses no offset again, because a tiered leader continues after the store's records.
+    // records there would also hide from a tiered leader that they differ from the store's. In
+    // that case the start offset is not raised. No offset is used twice, because a tiered leader
+    // continues after the store's records.
     if (start > old.startOffset() && (snapshot.isEmpty() || offset == old.endOffset())) {
       // Recovery must not use the producer state of the old records once they are gone.
       prepareSnapshots(start, snapshot);
@@ -471,13 +471,10 @@ public final class LogTruncation {
       log.directory.writeUsingReserveIfFull(
           () -> AtomicFiles.replace(log.disk, log.folder.resolve(own), snapshot.get().slice()));
     }
-    // The names have the same length, so they sort by their offsets.
-    deleteSnapshots(name -> snapshot.isEmpty() || name.compareTo(own) > 0);
-  }
-
-  private void deleteSnapshots(Predicate<String> names) throws IOException {
-    for (Path name : log.disk.list(log.folder)) {
-      if (name.toString().endsWith(SNAPSHOT) && names.test(name.toString())) {
+    for (Path file : log.disk.list(log.folder)) {
+      String name = file.toString();
+      // The names have the same length, so they sort by their offsets.
+      if (name.endsWith(SNAPSHOT) && (snapshot.isEmpty() || name.compareTo(own) > 0)) {
         log.disk.delete(log.folder.resolve(name));
       }
     }
