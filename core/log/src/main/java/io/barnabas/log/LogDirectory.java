@@ -121,7 +121,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
     JournalReplay.Outcome replay = replayJournal(world, mark, stamp.isMixed());
     boolean wasClean = !replay.isMixed() && BrokerEpochs.hasCleanShutdownMarker(disk, path);
     files = DirectoryFiles.read(disk, path, wasClean);
-    new UntrustedFiles(disk, path, files, reserve).setAsideAfter(replay, world);
+    DamagedFolders setAside = new DamagedFolders(world, disk.watchedSeparately(), path, reserve);
+    setAside.readExisting();
+    new UntrustedFiles(disk, path, files, reserve).setAsideAfter(replay, setAside);
     JournalReplay.remove(disk, path, mark);
     stamp.renew();
     seen = SeenMetadata.read(disk, path);
@@ -132,7 +134,16 @@ public final class LogDirectory implements DataDirectory, Closeable {
     journal = new Journal(world, disk, path, options.journal(), mark, failure::fail);
     services =
         new DirectoryServices(
-            world, this, options, disk, files, failure, reserve, journal, this::checkpointedLogs);
+            world,
+            this,
+            options,
+            disk,
+            files,
+            failure,
+            reserve,
+            setAside,
+            journal,
+            this::checkpointedLogs);
     logs =
         new OpenLogs(
             services,
@@ -208,7 +219,6 @@ public final class LogDirectory implements DataDirectory, Closeable {
         options.watermarkIntervalMs(), CHECKPOINTS, "high watermarks", opened::writeWatermarks);
     housekeeper.schedulePeriodically(
         IDLE_FILE_MS, RETENTION, "idle files", opened::closeIdleFilesAndFreeSpace);
-    // This task runs first, because the node reports no unaccepted loss until it has run.
     housekeeper.schedule(0, opened::refreshFolderLists);
     housekeeper.schedule(0, opened.logs.folders()::removeDeletedFolders);
     housekeeper.schedule(RESERVE_DELAY_MS, opened::replenishReserve);

@@ -6,7 +6,6 @@ import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.disk.ReservedSpace;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.JournalReplay;
-import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -37,8 +36,7 @@ record UntrustedFiles(WatchedDisk disk, Path path, DirectoryFiles files, Reserve
    * mixed directory is removed last, so that an interrupted startup repeats these steps. Also
    * finishes setting aside a journal if a crash has interrupted that.
    */
-  void setAsideAfter(JournalReplay.Outcome replay, World world) throws IOException {
-    DamagedFolders damaged = new DamagedFolders(world, disk, path, reserve);
+  void setAsideAfter(JournalReplay.Outcome replay, DamagedFolders damaged) throws IOException {
     if (replay.isMixed() || !replay.isWhole()) {
       reserve.writeUsingReserveIfFull(files.deferredFsyncTopics()::markAllTopicsAffected);
     }

@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -113,8 +112,6 @@ class LogRepairTest {
       LogRepair repair =
           own.beginRepair(ID, CONFIG, LEADER_EPOCH, new OffsetRange(0, Long.MAX_VALUE), 0);
       repair.survey(() -> {});
-      // The other directory lists its set-aside folders in the background.
-      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
       boolean hasOthers =
           repair.fetchFrom(other.repairSourceOf(ID, LEADER_EPOCH, false).orElseThrow(), true);
       own.finishRepair(ID, CONFIG, repair, false);

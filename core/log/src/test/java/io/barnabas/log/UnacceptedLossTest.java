@@ -11,10 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.log.directory.DamagedFolders;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.log.disk.ReservedSpace;
+import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.recovery.SetAsideFiles;
+import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -27,9 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A folder of lost records stays marked until an operator acts. The log has ten batches. */
 class UnacceptedLossTest {
@@ -167,6 +175,86 @@ class UnacceptedLossTest {
     return aside.folder();
   }
 
+  @ParameterizedTest
+  @CsvSource({"11, 100", "10000, 99990", "10002, 99990"})
+  void consumersStopAtEachRangeOfALoss(int ranges, long lastRangeFrom) {
+    long first = 100_000_000_000_000_000L;
+    List<OffsetRange> lost =
+        LongStream.range(0, ranges)
+            .mapToObj(index -> new OffsetRange(first + 10 * index, first + 10 * index + 2))
+            .toList();
+    run((world, _) -> {
+      DamagedFolders folders = folders(world);
+      fillWith(0, folders.forLoss(ID, "Lost.").withUnreadable(lost));
+      long end = lost.getLast().toOffset();
+      assertThat(folders.nextUnacceptedLoss(ID, first + 2)).contains(lost.get(1));
+      assertThat(folders.nextUnacceptedLoss(ID, end - 1))
+          .contains(new OffsetRange(first + lastRangeFrom, end));
+      assertThat(folders.nextUnacceptedLoss(ID, end)).isEmpty();
+    });
+  }
+
+  @Test
+  void overlappingRangesAreOneLossAndAnEmptyRangeIsNone() {
+    List<OffsetRange> lost =
+        List.of(
+            new OffsetRange(2, 2),
+            new OffsetRange(5, 20),
+            new OffsetRange(7, 9),
+            new OffsetRange(15, 22),
+            new OffsetRange(22, 23));
+    run((world, _) -> {
+      DamagedFolders folders = folders(world);
+      fillWith(0, folders.forLoss(ID, "Lost.").withUnreadable(lost));
+      for (long offset = 0; offset < 22; offset++) {
+        assertThat(folders.nextUnacceptedLoss(ID, offset)).contains(new OffsetRange(5, 22));
+      }
+      assertThat(folders.nextUnacceptedLoss(ID, 22)).contains(lost.getLast());
+    });
+  }
+
+  @Test
+  void withACorruptMarkerConsumersStopInTheTopicThatTheFolderNames() {
+    OffsetRange lost = new OffsetRange(3, 5);
+    run((world, _) -> {
+      Path folder = fillWith(0, folders(world).forLoss(ID, "Lost.").withUnreadable(List.of(lost)));
+      disk.corrupt(folder.resolve(SetAsideFiles.UNACCEPTED_LOSS), 3, 1);
+      DamagedFolders folders = folders(world);
+      folders.readExisting();
+      assertThat(folders.nextUnacceptedLoss(ID, 0)).contains(lost);
+      TopicIdPartition other = new TopicIdPartition(new Uuid(9, 9), ID.partition(), "other");
+      assertThat(folders.nextUnacceptedLoss(other, 0)).isEmpty();
+    });
+  }
+
+  @Test
+  void consumersStopAtALossAsSoonAsItsDirectoryIsOpen() {
+    OffsetRange lost = new OffsetRange(3, 5);
+    run((world, logs) -> {
+      logs.close();
+      DamagedFolders folders =
+          new DamagedFolders(world, disk, DIRECTORY, new ReservedSpace(disk, DIRECTORY));
+      fillWith(0, folders.forLoss(ID, "Lost.").withUnreadable(List.of(lost)));
+      disk.slowDown(DelayRange.ofMicros(1_000, 1_000));
+      assertThat(openWithoutJournal(world).nextUnacceptedLoss(ID, 0)).contains(lost);
+    });
+  }
+
+  @Test
+  void aCopyOfLostRecordsReplacesThePartThatAnEarlierAttemptHasLeft() {
+    run((world, logs) -> {
+      acknowledgedBelow(7, logs);
+      Path logFolder = DIRECTORY.resolve(ID.topicPartition().toString());
+      String name = Segment.name(0, ".log");
+      SetAsideFiles aside = folders(world).forLoss(ID, "Lost.");
+      fillWith(5, aside);
+      aside.createFolderWithTail(new Segment(new WatchedDisk(disk, world), logFolder, 0, 0), 0, 0);
+      assertThat(disk.content(aside.folder().resolve(name)))
+          .isNotEmpty()
+          .isEqualTo(disk.content(logFolder.resolve(name)));
+    });
+  }
+
   @Test
   void theLimitOnBytesTakesOnlyTheRecordsOfALoss() {
     run((world, _) -> {
@@ -190,16 +278,18 @@ class UnacceptedLossTest {
 
   @Test
   @Tag("slow")
-  void theLimitOnFoldersLeavesEachPartitionItsNewestLoss() {
+  void theLimitOnFoldersLeavesEachPartitionItsNewestLossAndThoseThatStopConsumers() {
     run((world, _) -> {
       DamagedFolders folders = folders(world);
       TopicIdPartition other = new TopicIdPartition(ID.topicId(), 1, ID.topic());
       Path only = fillWith(0, folders.forLoss(other, "The only one."));
+      List<OffsetRange> offsets = List.of(new OffsetRange(3, 5));
+      fillWith(0, folders.forLoss(ID, "Consumers stop here.").withUnreadable(offsets));
       sleep(world, 1);
       List<Path> expendable = new ArrayList<>();
       expendable.add(fillWith(0, folders.forLoss(ID, "The first of many.")));
       sleep(world, 1);
-      for (int count = 1; count < 10_000; count++) {
+      for (int count = 2; count < 10_000; count++) {
         if (count == 5_000) {
           expendable.add(fillWith(0, folders.forPartition(ID, "A note.")));
         }
@@ -208,6 +298,7 @@ class UnacceptedLossTest {
       folders.refreshAndEnforceLimits();
       assertThat(folders.all().size()).isEqualTo(10_000);
       assertThat(disk.exists(only)).isTrue();
+      assertThat(folders.nextUnacceptedLoss(ID, 0)).contains(offsets.getFirst());
       for (Path folder : expendable) {
         assertThat(disk.exists(folder)).isFalse();
       }

@@ -57,11 +57,15 @@ public final class DamagedFolders {
 
   /**
    * The maximum number of set-aside folders. With their reasons, that many need less than 16 MiB of
-   * heap.
+   * heap. A loss needs 28 more bytes for each range of unreadable offsets.
    */
   private static final int MAX_FOLDERS = 10_000;
 
   private static final int MAX_REASON_BYTES = 500;
+
+  /** The longest line of {@code unreadable-offsets} has two offsets of 18 digits. */
+  private static final int MAX_RANGE_BYTES = 41;
+
   private static final Pattern TOPIC_ID = Pattern.compile("[A-Za-z0-9_-]{22}");
   private static final String WITHOUT_REASON = "The replica was corrupt.";
 
@@ -76,7 +80,8 @@ public final class DamagedFolders {
    * @param topicId the topic of an unaccepted loss. Empty for other folders, and if the marker file
    *     is corrupt
    * @param hasRecords whether the folder contains a segment
-   * @param unreadable the lost offsets that consumers cannot pass until the loss is accepted
+   * @param unreadable the lost offsets that consumers cannot pass until the loss is accepted, as
+   *     disjoint ranges in ascending order
    */
   public record Damaged(
       Path folder,
@@ -91,6 +96,14 @@ public final class DamagedFolders {
     /** Returns whether the topic's name may have been truncated to fit into the folder's name. */
     public boolean isTopicNameTruncated() {
       return PartitionFolders.isNameTruncated(folder);
+    }
+
+    /** Returns whether the topic in the folder's name is this one, or its truncated name. */
+    public boolean isNamedAfter(String topic) {
+      return partition
+          .map(TopicPartition::topic)
+          .filter(name -> isTopicNameTruncated() ? topic.startsWith(name) : topic.equals(name))
+          .isPresent();
     }
   }
 
@@ -107,20 +120,26 @@ public final class DamagedFolders {
    */
   private final Map<PartitionId, Set<Path>> withUnreadable = new ConcurrentHashMap<>();
 
-  private record PartitionId(Uuid topicId, int partition) {}
+  /** The key of that index. Its topic ID is empty if the folder's marker file is corrupt. */
+  private record PartitionId(Optional<Uuid> topicId, int partition) {}
 
-  private boolean isSearched;
-
-  /**
-   * Creates an empty list of set-aside folders. The first {@link #refreshAndEnforceLimits} reads
-   * them from the disk.
-   */
+  /** Creates an empty list of set-aside folders, which {@link #readExisting} fills. */
   public DamagedFolders(World world, Disk disk, Path directory, ReservedSpace reserve) {
     this.world = world;
     this.disk = disk;
     this.directory = directory;
     this.reserve = reserve;
     folders = new PartitionFolders(disk, directory);
+  }
+
+  /**
+   * Reads the set-aside folders that are on the disk. This must precede the first read of a log,
+   * because a consumer could otherwise pass an unaccepted loss.
+   */
+  public void readExisting() throws IOException {
+    for (Path folder : folders.listDamagedFolders()) {
+      register(folder);
+    }
   }
 
   /** Returns all known set-aside folders, the newest first. Never blocks. */
@@ -200,21 +219,19 @@ public final class DamagedFolders {
     if (withUnreadable.isEmpty()) {
       return Optional.empty();
     }
-    return withUnreadable
-        .getOrDefault(new PartitionId(id.topicId(), id.partition()), Set.of())
-        .stream()
+    return Stream.of(Optional.of(id.topicId()), Optional.<Uuid>empty())
+        .map(topicId -> new PartitionId(topicId, id.partition()))
+        .flatMap(key -> withUnreadable.getOrDefault(key, Set.of()).stream())
         .flatMap(folder -> Stream.ofNullable(known.get(folder)))
-        .flatMap(folder -> folder.unreadable().stream())
-        .filter(range -> range.toOffset() > offset)
+        .filter(folder -> folder.topicId().isPresent() || folder.isNamedAfter(id.topic()))
+        .flatMap(folder -> OffsetRange.firstEndingAbove(folder.unreadable(), offset).stream())
         .min(comparingLong(OffsetRange::fromOffset));
   }
 
   private void indexUnreadableOffsets(Damaged folder) {
-    if (!folder.unreadable().isEmpty()
-        && folder.topicId().isPresent()
-        && folder.partition().isPresent()) {
+    if (!folder.unreadable().isEmpty() && folder.partition().isPresent()) {
       withUnreadable.merge(
-          new PartitionId(folder.topicId().get(), folder.partition().get().partition()),
+          new PartitionId(folder.topicId(), folder.partition().get().partition()),
           Set.of(folder.folder()),
           (some, more) ->
               Stream.concat(some.stream(), more.stream()).collect(Collectors.toUnmodifiableSet()));
@@ -227,9 +244,12 @@ public final class DamagedFolders {
 
   private List<OffsetRange> readUnreadableOffsets(Path folder) throws IOException {
     Path file = folder.resolve(SetAsideFiles.UNREADABLE_OFFSETS);
-    return disk.exists(file)
-        ? readText(file).lines().flatMap(line -> OffsetRange.parse(line).stream()).toList()
-        : List.of();
+    if (!disk.exists(file)) {
+      return List.of();
+    }
+    String text = readText(file, SetAsideFiles.MAX_UNREADABLE_RANGES * MAX_RANGE_BYTES);
+    return OffsetRange.disjoint(
+        text.lines().flatMap(line -> OffsetRange.parse(line).stream()).toList());
   }
 
   private void register(Path folder) throws IOException {
@@ -260,7 +280,7 @@ public final class DamagedFolders {
               PartitionFolders.partitionOfDamaged(folder),
               timeMs,
               bytes,
-              disk.exists(reason) ? readText(reason) : WITHOUT_REASON,
+              disk.exists(reason) ? readText(reason, MAX_REASON_BYTES) : WITHOUT_REASON,
               isLoss,
               isLoss ? readTopicId(marker) : Optional.empty(),
               folders.hasSegments(folder),
@@ -274,7 +294,7 @@ public final class DamagedFolders {
   private Optional<Uuid> readTopicId(Path marker) throws IOException {
     // The file has the ID twice, so that a flipped bit cannot make the loss look like that of a
     // deleted topic.
-    List<String> copies = readText(marker).lines().toList();
+    List<String> copies = readText(marker, MAX_REASON_BYTES).lines().toList();
     if (copies.size() == 2
         && copies.getFirst().equals(copies.getLast())
         && TOPIC_ID.matcher(copies.getFirst()).matches()) {
@@ -284,9 +304,9 @@ public final class DamagedFolders {
     return Optional.empty();
   }
 
-  private String readText(Path file) throws IOException {
+  private String readText(Path file, int maxBytes) throws IOException {
     try (DiskFile opened = disk.openForRead(file)) {
-      ByteBuffer text = ByteBuffer.allocate(MAX_REASON_BYTES);
+      ByteBuffer text = ByteBuffer.allocate((int) Math.min(opened.size(), maxBytes));
       opened.read(text, 0);
       return StandardCharsets.UTF_8.decode(text.flip()).toString().strip();
     }
@@ -329,34 +349,25 @@ public final class DamagedFolders {
   }
 
   /**
-   * Finds the set-aside folders on the first call, forgets those that the operator has removed, and
-   * enforces the limits on their number and size.
+   * Forgets the set-aside folders that the operator has removed, and enforces the limits on the
+   * number and size of the others.
    */
   public void refreshAndEnforceLimits() throws IOException {
     withUnreadable.values().removeIf(some -> some.stream().noneMatch(this::hasUnreadable));
-    if (isSearched && known.isEmpty()) {
+    if (known.isEmpty()) {
       return;
     }
     Set<Path> gone = new HashSet<>(known.keySet());
-    for (Path folder : folders.listDamagedFolders()) {
-      if (!gone.remove(folder) && !isSearched) {
-        // Another thread may have completed the folder since it was read here.
-        read(folder)
-            .ifPresent(damaged -> {
-              known.putIfAbsent(folder, damaged);
-              indexUnreadableOffsets(damaged);
-            });
-      }
-    }
+    folders.listDamagedFolders().forEach(gone::remove);
     known.keySet().removeAll(gone);
-    isSearched = true;
     enforceFolderLimit(all());
     enforceSizeLimit(all());
   }
 
   /**
    * Removes the oldest set-aside folders beyond the limit on their number, those with an unaccepted
-   * loss last. Each partition keeps its newest loss, so the number of partitions bounds the excess.
+   * loss last. Each partition keeps its newest loss, and every loss at which consumers stop. Only
+   * repairs create such losses, so they are few.
    */
   private void enforceFolderLimit(List<Damaged> newestFirst) throws IOException {
     if (newestFirst.size() <= MAX_FOLDERS) {
@@ -367,7 +378,7 @@ public final class DamagedFolders {
     for (Damaged each : newestFirst) {
       boolean isNewestLoss =
           each.isUnacceptedLoss() && losing.add(List.of(each.partition(), each.topicId()));
-      if (!isNewestLoss && !each.equals(newestFirst.getFirst())) {
+      if (!isNewestLoss && each.unreadable().isEmpty() && !each.equals(newestFirst.getFirst())) {
         removable.add(each);
       }
     }

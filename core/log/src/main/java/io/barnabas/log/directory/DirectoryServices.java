@@ -60,6 +60,7 @@ public final class DirectoryServices {
       DirectoryFiles files,
       DirectoryFailure failure,
       ReservedSpace reserve,
+      DamagedFolders setAsideFolders,
       Journal journal,
       Iterable<? extends CheckpointedLog> open) {
     this.world = world;
@@ -70,8 +71,7 @@ public final class DirectoryServices {
     this.failure = failure;
     this.reserve = reserve;
     this.open = open;
-    setAsideFolders =
-        new DamagedFolders(world, disk.watchedSeparately(), directory.path(), reserve);
+    this.setAsideFolders = setAsideFolders;
     heap = HeapBudgets.of(world.heap(), options.heap());
     codecBuffers = new CodecBuffers(world.threads().processors());
     coldReads = new ColdReads(world);

@@ -1,5 +1,10 @@
 package io.barnabas.log.recovery;
 
+import static java.util.Comparator.comparingLong;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +23,30 @@ public record OffsetRange(long fromOffset, long toOffset) {
         ? Optional.of(
             new OffsetRange(Long.parseLong(found.group(1)), Long.parseLong(found.group(2)) + 1))
         : Optional.empty();
+  }
+
+  /** Returns the ranges in ascending order, with overlapping ones joined and without empty ones. */
+  public static List<OffsetRange> disjoint(List<OffsetRange> ranges) {
+    List<OffsetRange> joined = new ArrayList<>();
+    for (OffsetRange next :
+        ranges.stream().sorted(comparingLong(OffsetRange::fromOffset)).toList()) {
+      if (!joined.isEmpty() && next.fromOffset < joined.getLast().toOffset) {
+        OffsetRange last = joined.removeLast();
+        joined.add(new OffsetRange(last.fromOffset, Math.max(last.toOffset, next.toOffset)));
+      } else if (next.count() > 0) {
+        joined.add(next);
+      }
+    }
+    return List.copyOf(joined);
+  }
+
+  /** Returns the first range that ends above an offset, in a result of {@link #disjoint}. */
+  public static Optional<OffsetRange> firstEndingAbove(List<OffsetRange> disjoint, long offset) {
+    int found =
+        Collections.binarySearch(
+            disjoint, new OffsetRange(offset, offset), comparingLong(OffsetRange::toOffset));
+    int index = found >= 0 ? found + 1 : -found - 1;
+    return index < disjoint.size() ? Optional.of(disjoint.get(index)) : Optional.empty();
   }
 
   public long count() {

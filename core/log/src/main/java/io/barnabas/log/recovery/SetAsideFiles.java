@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +44,10 @@ public final class SetAsideFiles {
   public static final String UNREADABLE_OFFSETS = "unreadable-offsets";
 
   /**
-   * The maximum number of offset ranges in the {@code unreadable-offsets} file. Consumers can pass
-   * any further gaps, but the status still reports the loss.
+   * The maximum number of offset ranges in the {@code unreadable-offsets} file. If a loss has more,
+   * the last range extends over all the others, so that consumers pass none of them.
    */
-  private static final int MAX_UNREADABLE_RANGES = 10;
+  public static final int MAX_UNREADABLE_RANGES = 10_000;
 
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -116,16 +117,22 @@ public final class SetAsideFiles {
   /**
    * Returns a copy that also records the offsets which consumers must not pass, if the folder
    * stands for a loss.
+   *
+   * @param offsets ranges that are sorted by their first offsets
    */
   public SetAsideFiles withUnreadable(List<OffsetRange> offsets) {
     return new SetAsideFiles(
-        disk,
-        reserve,
-        folder,
-        reason,
-        listener,
-        losingTopic,
-        offsets.stream().limit(MAX_UNREADABLE_RANGES).toList());
+        disk, reserve, folder, reason, listener, losingTopic, joinedBeyondLimit(offsets));
+  }
+
+  private static List<OffsetRange> joinedBeyondLimit(List<OffsetRange> ranges) {
+    if (ranges.size() <= MAX_UNREADABLE_RANGES) {
+      return ranges;
+    }
+    int last = MAX_UNREADABLE_RANGES - 1;
+    long end = ranges.stream().mapToLong(OffsetRange::toOffset).max().orElseThrow();
+    OffsetRange rest = new OffsetRange(ranges.get(last).fromOffset(), end);
+    return Stream.concat(ranges.stream().limit(last), Stream.of(rest)).toList();
   }
 
   public Path folder() {
@@ -135,7 +142,8 @@ public final class SetAsideFiles {
   /**
    * Durably creates the set-aside folder with its reason file.
    *
-   * @throws NotWrittenException if the disk is full, in which case the folder is cancelled
+   * @throws NotWrittenException if the disk is full or too many files are open. What was written is
+   *     then removed with {@link #cancel}
    */
   public void createFolder() throws IOException {
     write(() -> {});

@@ -31,18 +31,14 @@ public record UnacceptedLoss(TopicPartition partition, Damaged folder) {
     return folder
         .partition()
         .flatMap(named ->
-            topicOf(folder, named.topic(), image)
-                .map(topic -> new TopicPartition(topic, named.partition())))
+            topicOf(folder, image).map(topic -> new TopicPartition(topic, named.partition())))
         .map(partition -> new UnacceptedLoss(partition, folder));
   }
 
-  private static Optional<String> topicOf(Damaged folder, String name, ClusterImage image) {
+  private static Optional<String> topicOf(Damaged folder, ClusterImage image) {
     if (folder.topicId().isPresent()) {
       return folder.topicId().map(image.topics()::get).map(TopicImage::name);
     }
-    return image.topicIds().keySet().stream()
-        .filter(
-            topic -> folder.isTopicNameTruncated() ? topic.startsWith(name) : topic.equals(name))
-        .min(String::compareTo);
+    return image.topicIds().keySet().stream().filter(folder::isNamedAfter).min(String::compareTo);
   }
 }
