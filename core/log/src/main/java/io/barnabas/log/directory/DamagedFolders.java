@@ -247,9 +247,14 @@ public final class DamagedFolders {
     if (!disk.exists(file)) {
       return List.of();
     }
-    String text = readText(file, SetAsideFiles.MAX_UNREADABLE_RANGES * MAX_RANGE_BYTES);
-    return OffsetRange.disjoint(
-        text.lines().flatMap(line -> OffsetRange.parse(line).stream()).toList());
+    List<String> lines =
+        readText(file, SetAsideFiles.MAX_UNREADABLE_RANGES * MAX_RANGE_BYTES).lines().toList();
+    List<OffsetRange> ranges =
+        lines.stream().flatMap(line -> OffsetRange.parse(line).stream()).toList();
+    if (ranges.size() < lines.size()) {
+      LOG.warn("{} is corrupt. Consumers may pass some lost offsets without an error", file);
+    }
+    return OffsetRange.disjoint(ranges);
   }
 
   private void register(Path folder) throws IOException {
