@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -29,8 +30,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles ConsumerGroupHeartbeat requests in the coordinator's state machine. With them members
- * join, report their subscriptions and partitions, receive their assignments, and leave. A refusal
- * is an {@link org.apache.kafka.common.errors.ApiException}, and discards all changes of the step.
+ * join, report their subscriptions and partitions, receive their assignments, and leave. A thrown
+ * {@link ApiException} refuses the request, and discards all changes of the step.
  */
 public final class ConsumerHeartbeats {
   private final ConsumerLimits limits;
@@ -120,7 +121,25 @@ public final class ConsumerHeartbeats {
                     ConsumerChecks.isFullRequest(request));
     ConsumerMember after = members.reconcile(step, group, memberId, ownedPartitions, image);
     step.setTimer(new GroupTimer.Session(group.id(), memberId), settings.sessionTimeoutMs());
+    if (mayHaveLostReport(before, request)) {
+      // After this error, a client sends a full heartbeat. No successful response can ask for one.
+      // The error is not thrown, because the step must remember that the member was asked.
+      return refusal(
+          new CoordinatorNotAvailableException(
+              "The coordinator has changed, and needs to know which partitions the member owns."));
+    }
     return toResponse(before, after, request, settings);
+  }
+
+  /**
+   * Returns whether a member may have reported its revocation only to the previous coordinator. It
+   * would not report again by itself, and would be removed after its rebalance timeout.
+   */
+  private static boolean mayHaveLostReport(
+      ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
+    return member.current().isRevoking()
+        && !member.ownedPartitions().hasSentHeartbeat()
+        && request.topicPartitions() == null;
   }
 
   private static boolean replacesStaticMember(

@@ -20,29 +20,33 @@ import java.util.Set;
  * </ul>
  *
  * <p>One gap remains, as in Apache Kafka: a full heartbeat omits partitions that the member is
- * still taking over.
+ * still taking over. A member sends one after any error, and so after most changes of the
+ * coordinator.
  *
  * @param owned the partitions in the last report since the latest change of the assignment; empty
  *     if there was no such report
  * @param previouslyOwned the partitions in the last report before that change
  * @param hasReceivedAssignment whether the member has received its latest assignment
  * @param isFinal whether the member ignores all earlier responses
+ * @param hasSentHeartbeat whether this coordinator has had a heartbeat from the member. Until then,
+ *     the member's last report may be lost with the previous coordinator
  */
 public record OwnedPartitions(
     Optional<Set<PartitionId>> owned,
     Set<PartitionId> previouslyOwned,
     boolean hasReceivedAssignment,
-    boolean isFinal) {
+    boolean isFinal,
+    boolean hasSentHeartbeat) {
   /** The state of a member that has not reported its owned partitions yet. */
   public static final OwnedPartitions NONE =
-      new OwnedPartitions(Optional.empty(), Set.of(), false, false);
+      new OwnedPartitions(Optional.empty(), Set.of(), false, false, false);
 
   /**
    * Returns the state of a member that has just joined: it owns exactly these partitions, and
    * ignores earlier responses.
    */
   static OwnedPartitions only(Set<PartitionId> owned) {
-    return new OwnedPartitions(Optional.of(owned), Set.of(), true, true);
+    return new OwnedPartitions(Optional.of(owned), Set.of(), true, true, true);
   }
 
   /**
@@ -51,7 +55,7 @@ public record OwnedPartitions(
    */
   OwnedPartitions afterHeartbeat(Optional<Set<PartitionId>> says, boolean saysAll) {
     return new OwnedPartitions(
-        says.or(this::owned), previouslyOwned, hasReceivedAssignment || !saysAll, false);
+        says.or(this::owned), previouslyOwned, hasReceivedAssignment || !saysAll, false, true);
   }
 
   /**
@@ -59,7 +63,8 @@ public record OwnedPartitions(
    * change, and the member may not have received it yet.
    */
   OwnedPartitions afterAssignmentChange() {
-    return new OwnedPartitions(Optional.empty(), owned.orElse(previouslyOwned), false, false);
+    return new OwnedPartitions(
+        Optional.empty(), owned.orElse(previouslyOwned), false, false, hasSentHeartbeat);
   }
 
   private boolean reportsNoneOf(Set<PartitionId> partitions) {

@@ -437,6 +437,44 @@ class ConsumerGroupTest {
     assertThat(second.owned()).hasSize(2);
   }
 
+  /**
+   * The second coordinator waits for one more heartbeat, because a full one does not show that the
+   * member has received the revocation. The third has no report at all.
+   */
+  @Test
+  void aRevocationThatOnlyThePreviousCoordinatorHeardOfIsReportedAgain() {
+    SimulatedConsumer first = consumer("1");
+    SimulatedConsumer second = consumer("2");
+    turn(first, second, first);
+    driver.failOver();
+    turn(first.reading("a"));
+    driver.failOver();
+    turn(second);
+    assertThat(second.owned()).isEmpty();
+    assertThat(first.heartbeat(image, false)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    turn(first, second);
+    assertThat(second.owned()).hasSize(2);
+    driver.advance(SimulatedConsumer.REBALANCE_MS);
+    assertThat(driver.consumers(GROUP).members()).containsOnlyKeys("1", "2");
+  }
+
+  @Test
+  void aMemberThatIsStillRevokingAfterAFailoverIsAskedOnceAndKeepsItsPartitions() {
+    SimulatedConsumer first = consumer("1");
+    SimulatedConsumer second = consumer("2");
+    turn(first, second);
+    assertThat(first.heartbeat(image, false)).isEqualTo(Errors.NONE);
+    driver.failOver();
+    assertThat(first.heartbeat(image, false)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    assertThat(first.heartbeat(image, false)).isEqualTo(Errors.NONE);
+    assertThat(first.heartbeat(image, false)).isEqualTo(Errors.NONE);
+    turn(second);
+    assertThat(second.owned()).isEmpty();
+    first.reconcile();
+    turn(first, second);
+    assertThat(second.owned()).hasSize(2);
+  }
+
   @Test
   void aStaticMemberComesBackToWhatItHad() {
     SimulatedConsumer first = new SimulatedConsumer(driver, "1", "i").reading("a");

@@ -200,7 +200,8 @@ public final class SimulatedConsumer {
         }
       }
       case FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND -> forgetAll();
-      case UNRELEASED_INSTANCE_ID, GROUP_MAX_SIZE_REACHED -> saysAll = true;
+      case UNRELEASED_INSTANCE_ID, GROUP_MAX_SIZE_REACHED, COORDINATOR_NOT_AVAILABLE ->
+          saysAll = true;
       case FENCED_INSTANCE_ID -> dead = true;
       default -> throw new AssertionError(response.toString());
     }
