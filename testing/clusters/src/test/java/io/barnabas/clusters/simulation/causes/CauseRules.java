@@ -140,7 +140,9 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);
       case DISK_FAILED -> faults.hit(node, DISK_ERROR, FULL_DISK);
       case REPLICA_CORRUPT ->
-          faults.hit(node, POWER_LOSS, DISK_ERROR, Fault.DAMAGE) || mayHaveLostUnsynced(event);
+          faults.hit(node, POWER_LOSS, DISK_ERROR, Fault.DAMAGE)
+              || mayHaveLostUnsynced(event)
+              || mayNotKnowOfUncleanElection(event);
       case OLD_FILES -> faults.hit(node, Fault.NEW_DISK);
       case UNREGISTERED -> faults.hit(node, Fault.REMOVAL);
       case UNCLEAN_REQUESTED -> faults.hit(OPERATOR, Fault.UNCLEAN_ELECTION);
@@ -211,6 +213,18 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
             .containsKey("flush.messages")
         && each.transition().before().replicas().stream()
             .anyMatch(replica -> faults.hit(replica, POWER_LOSS));
+  }
+
+  /**
+   * Whether an operator may have elected this replica uncleanly below level 4, where the metadata
+   * does not record every such election. If a follower then proves that the leader lacks committed
+   * records, the leader gives way to it, and those records survive.
+   */
+  private boolean mayNotKnowOfUncleanElection(ClusterEvent event) {
+    return !ReleaseLevels.hasReplicaHealth(before)
+        && faults.hit(OPERATOR, Fault.UNCLEAN_ELECTION)
+        && event instanceof ClusterEvent.OfPartition each
+        && each.transition().before().isr().equals(List.of(event.cause().node()));
   }
 
   private static int leader(ClusterEvent event) {

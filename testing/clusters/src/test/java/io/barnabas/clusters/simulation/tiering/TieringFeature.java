@@ -20,6 +20,7 @@ import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedBucket;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,10 @@ public final class TieringFeature implements SimulatedFeature {
   private final Simulation simulation;
   private final Nodes nodes;
   private final Set<String> switchedOff = new HashSet<>();
+
+  /** The highest local start offset of each partition's replicas when tiering was switched off. */
+  private final Map<Part, Long> startsAtSwitchOff = new HashMap<>();
+
   private final SimulatedBucket bucket;
   private final List<String> topics = new ArrayList<>();
   private final StoredSegments stored;
@@ -163,11 +168,10 @@ public final class TieringFeature implements SimulatedFeature {
               .mapToLong(replica -> replica.log().view().logStartOffset())
               .max()
               .orElse(0);
-      simulation
-          .history()
-          .add(
-              new History.Trim(
-                  new Part(topic.id(), number), isDeleted ? Long.MAX_VALUE : localStart));
+      Part partition = new Part(topic.id(), number);
+      startsAtSwitchOff.merge(partition, localStart, Math::max);
+      long start = isDeleted ? Long.MAX_VALUE : localStart;
+      simulation.history().add(new History.Trim(partition, start));
     }
     simulation.history().closeTrim(topic.id());
   }
@@ -267,17 +271,22 @@ public final class TieringFeature implements SimulatedFeature {
   }
 
   /**
-   * An unclean leader may have deleted records that were in the store before tiering was switched
-   * off, and are not there again yet. The operator then trims, as the failure says.
+   * A new leader may have deleted records that were in the store before tiering was switched off,
+   * and are not there again yet. It cannot tell that gap from lost entries, so the operator trims,
+   * as the failure says. Without an unclean election, the gap must lie within the offsets that the
+   * operator has given up.
    */
   private void giveUpGap(TieredPartition state) {
     if (state.failure().isPresent()
         && state.remoteSegments() > 0
         && state.tieredEndOffset() < state.localStartOffset()
-        && switchedOff.contains(state.topic())
-        && simulation.mayLack(state.topic())) {
+        && switchedOff.contains(state.topic())) {
       TopicImage topic = nodes.newest().topicByName(state.topic()).orElseThrow();
-      simulation.operator().trim(topic, state.partition(), state.localStartOffset() + 1);
+      long givenUpBelow =
+          startsAtSwitchOff.getOrDefault(new Part(topic.id(), state.partition()), 0L);
+      if (state.localStartOffset() <= givenUpBelow || simulation.mayLack(state.topic())) {
+        simulation.operator().trim(topic, state.partition(), state.localStartOffset() + 1);
+      }
     }
   }
 
