@@ -4,10 +4,17 @@ import static io.barnabas.log.Samples.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.partition.TransactionEnd;
+import io.barnabas.log.producer.ProducerStates;
+import io.barnabas.log.recovery.LogRepair;
+import io.barnabas.log.recovery.OffsetRange;
+import io.barnabas.log.segment.Segment;
+import io.barnabas.log.segment.SegmentFiles;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.tiered.Upload;
 import io.barnabas.log.tiered.UploadBacklog;
+import io.barnabas.world.Disk;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -15,6 +22,7 @@ import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,6 +32,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The local part of a tiered partition. */
 class TieredLogTest {
@@ -160,6 +169,135 @@ class TieredLogTest {
           }
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  /** A follower takes its start offset from the leader, whose segments may end elsewhere. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 9})
+  void aPowerLossKeepsTheProducersBelowTheLocalStart(int startOffset) {
+    for (CrashMode mode : CrashMode.values()) {
+      RestartedLog.cutPowerEverywhere(
+          CONFIG,
+          mode,
+          log -> {
+            fill(log);
+            Samples.flushed(log);
+            loseSnapshots(log);
+            log.raiseStartOffset(startOffset);
+            PartitionLog.checkpointStartOffsets(List.of(log));
+            startAfterRetention(log, OptionalLong.of(0));
+          },
+          log -> {
+            if (log.view().logEndOffset() > 0) {
+              assertKnowsTheFirstBatch(log);
+            }
+          });
+    }
+  }
+
+  /** Leaves the files as a crash does that comes before the rolled segments are sealed. */
+  private static void loseSnapshots(PartitionLog log) throws IOException {
+    log.parts().maintenance().sealRolledSegments();
+    SegmentFiles.deleteSnapshotsBelow(RestartedLog.world(log).disk(), Samples.FOLDER, 100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 6})
+  void anUploadHasTheProducersBelowTheLocalStart(int startOffset) {
+    restarted.run(log -> {
+      fill(log);
+      loseSnapshots(log);
+      ByteBuffer expected = log.parts().producers().snapshotAt(8);
+      log.raiseStartOffset(startOffset);
+      assertThat(startAfterRetention(log, OptionalLong.of(0))).isEqualTo(startOffset);
+      assertThat(log.parts().producers().snapshotAt(8)).isEqualTo(expected);
+    });
+  }
+
+  @Test
+  void aMissingSegmentBelowTheLocalStartCostsNoRecord() {
+    SimulatedDisk disk = new SimulatedDisk(1L << 30);
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
+    RunEnd end =
+        world.run(() -> {
+          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
+            PartitionLog log = directory.openOrCreate(Samples.ID, CONFIG);
+            fill(log);
+            Samples.flushed(log);
+            loseSnapshots(log);
+            log.raiseStartOffset(9);
+          }
+          SegmentFiles.delete(disk, Samples.FOLDER, 4);
+          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
+            PartitionLog log = directory.openOrCreate(Samples.ID, CONFIG);
+            assertThat(log.view().logStartOffset()).isEqualTo(9);
+            assertThat(log.view().logEndOffset()).isEqualTo(10);
+          }
+        });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  /** The load trusts the index, and only the replay of the producers reads the marker. */
+  @Test
+  void aRepairRemovesASegmentWithACorruptMarkerBelowTheLocalStart() {
+    LogConfig config =
+        Samples.config(
+            "segment.bytes", "400", "remote.storage.enable", "true", "index.interval.bytes", "1");
+    SimulatedDisk disk = new SimulatedDisk(1L << 30);
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
+    RunEnd end =
+        world.run(() -> {
+          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
+            PartitionLog log = directory.openOrCreate(Samples.ID, config);
+            log.endTransaction(new TransactionEnd(9, (short) 0, 0, false, 0), 0);
+            Samples.fill(log, 12);
+            Samples.flushed(log);
+            loseSnapshots(log);
+            log.raiseStartOffset(11);
+          }
+          disk.corrupt(Samples.FOLDER.resolve(Segment.name(0, ".log")), 70, 1);
+          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
+            assertThatThrownBy(() -> directory.openOrCreate(Samples.ID, config))
+                .hasMessageContaining("has a marker that does not match");
+            LogRepair repair =
+                directory.beginRepair(Samples.ID, config, 0, new OffsetRange(0, 1), 0);
+            repair.survey(() -> {});
+            PartitionLog log = directory.finishRepair(Samples.ID, config, repair, false);
+            assertThat(repair.lostOffsets()).isEmpty();
+            assertThat(log.view().logEndOffset()).isEqualTo(12);
+          }
+        });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  @ParameterizedTest
+  @EnumSource(CrashMode.class)
+  void anInterruptedRestartWithoutASnapshotDoesNotBringOldProducersBack(CrashMode mode) {
+    RestartedLog.cutPowerEverywhere(
+        CONFIG,
+        mode,
+        log -> {
+          fill(log);
+          log.truncateFullyAndStartAt(100, 0);
+        },
+        log -> {
+          if (log.view().logStartOffset() > 0) {
+            assertThat(log.producers()).isEmpty();
+          }
+        });
+  }
+
+  /** The sealing of a segment retries its snapshot in this way after a full disk. */
+  @Test
+  void aFileThatIsWrittenAgainFromTheSameBufferIsWhole() {
+    restarted.run(log -> {
+      Disk disk = RestartedLog.world(log).disk();
+      Path file = Samples.FOLDER.resolve(Segment.name(0, ".snapshot"));
+      ByteBuffer snapshot = ProducerStates.emptySnapshot();
+      AtomicFiles.replace(disk, file, snapshot);
+      AtomicFiles.replace(disk, file, snapshot);
+      assertThat(ProducerStates.isIntact(Disk.read(disk, file))).isTrue();
+    });
   }
 
   @ParameterizedTest

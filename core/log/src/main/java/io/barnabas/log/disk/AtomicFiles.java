@@ -85,7 +85,8 @@ public final class AtomicFiles {
   private static void append(Disk disk, Path temporary, DiskFile file, ByteBuffer content)
       throws IOException {
     try {
-      file.append(content);
+      // The caller may retry with the same buffer, so its position must stay.
+      file.append(content.slice());
     } catch (DiskFullException e) {
       disk.delete(temporary);
       throw new NotWrittenException(temporary, e);

@@ -70,7 +70,8 @@ public final class ReservedSpace {
     }
   }
 
-  private static boolean isForLackOfSpace(NotWrittenException e) {
+  /** Returns whether a write was refused for a full disk, and not for too many open files. */
+  public static boolean isForLackOfSpace(NotWrittenException e) {
     return !(e.getCause() instanceof TooManyFilesException many) || many.isDiskFull();
   }
 

@@ -170,6 +170,13 @@ public final class LogLoader {
     try {
       NavigableMap<Long, Path> files = findSegments();
       List<Long> unread = loadSegments(files);
+      if (!unread.isEmpty() && unread.getFirst() <= evidence.startOffset()) {
+        // Damage below the log start offset must not cost the records after it.
+        segments.forEach(Segment::retire);
+        segments.clear();
+        deleteSegmentsBelowStart(files);
+        return new LogLoader(log, known).load();
+      }
       restoreFirstEpochs();
       checkAndTruncateTail(unread);
       cleanUpSegments();
@@ -192,8 +199,8 @@ public final class LogLoader {
   }
 
   /**
-   * Returns the segment files from the log start offset on, and deletes those below it. Throws if a
-   * needed segment is missing.
+   * Returns the segment files from the log start offset on, and deletes those below it, unless
+   * the producer state needs them. Throws if a needed segment is missing.
    */
   private NavigableMap<Long, Path> findSegments() throws IOException {
     long start = evidence.startOffset();
@@ -216,10 +223,26 @@ public final class LogLoader {
         throw new CorruptLogException(logFile(start), 0, start, logs.firstKey() - 1, "is gone");
       }
     }
-    while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= start) {
-      SegmentFiles.delete(disk, folder, logs.pollFirstEntry().getKey());
+    Long first = logs.floorKey(start);
+    if (first != null && !needsSegmentsBelow(first)) {
+      deleteSegmentsBelowStart(logs);
     }
     return logs;
+  }
+
+  private void deleteSegmentsBelowStart(NavigableMap<Long, Path> logs) throws IOException {
+    while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= evidence.startOffset()) {
+      SegmentFiles.delete(disk, folder, logs.pollFirstEntry().getKey());
+    }
+  }
+
+  /**
+   * Returns whether only the segments below a base offset have the producers of a tiered log's
+   * earlier records. Retention removes them once it has written the snapshot.
+   */
+  private boolean needsSegmentsBelow(long baseOffset) {
+    return log.config().localRetention().isPresent()
+        && !found.names().contains(Path.of(Segment.name(baseOffset, ".snapshot")));
   }
 
   private Path logFile(long baseOffset) {

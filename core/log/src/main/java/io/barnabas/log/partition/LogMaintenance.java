@@ -1,6 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.disk.ReservedSpace;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -117,6 +118,28 @@ public final class LogMaintenance {
       return postponed.stream().findFirst();
     } finally {
       log.maintenance.unlock();
+    }
+  }
+
+  /**
+   * Writes the producer snapshot at a segment's base offset if it is missing, before the earlier
+   * segments are removed. A full disk does not delay that removal, because it frees the space. The
+   * caller holds the maintenance lock.
+   */
+  void saveSnapshotBeforeRemoval(long baseOffset) throws IOException {
+    sealRolledSegments();
+    if (log.disk.exists(snapshotFile(baseOffset))) {
+      return;
+    }
+    ByteBuffer snapshot = producers.snapshotAt(baseOffset);
+    try {
+      log.directory.writeUsingReserveIfFull(
+          () -> transactions.saveIndexesWithFiles(Map.of(snapshotFile(baseOffset), snapshot)));
+    } catch (NotWrittenException e) {
+      if (!ReservedSpace.isForLackOfSpace(e)) {
+        throw e;
+      }
+      LOG.warn("{} may forget the producers of its uploaded records: {}", log.id, e.getMessage());
     }
   }
 

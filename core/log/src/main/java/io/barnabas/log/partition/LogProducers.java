@@ -59,12 +59,22 @@ public final class LogProducers {
     LogState now = segments.state();
     ProducerLoader.Producers loaded =
         new ProducerLoader(log.disk, log.folder, names, states, now.segments(), log.nowMs())
-            .open(now.startOffset(), now.endOffset());
+            .open(replayStartOffset(now), now.endOffset());
     unstable = states.unstableTransactions(now.startOffset());
     boolean hadOtherTimes = !restoreTimes(loaded.snapshot());
     expireIdleProducers(log.nowMs());
     return new ProducerLoader.Producers(
         loaded.snapshot(), loaded.removed(), loaded.needsFsyncBeforeAppend() || hadOtherTimes);
+  }
+
+  /**
+   * Returns the offset from which the producer state is replayed if there is no snapshot. The
+   * records below a tiered log's start offset may be in tiered storage, so their producers count.
+   */
+  private long replayStartOffset(LogState state) {
+    return log.config().localRetention().isPresent()
+        ? Math.min(state.startOffset(), state.segments().getFirst().baseOffset)
+        : state.startOffset();
   }
 
   /**
@@ -94,7 +104,7 @@ public final class LogProducers {
     List<Path> names = log.disk.list(log.folder);
     ProducerLoader.Producers loaded =
         new ProducerLoader(log.disk, log.folder, names, states, truncated.segments(), log.nowMs())
-            .loadAfterTruncation(truncated.startOffset(), truncated.endOffset());
+            .loadAfterTruncation(replayStartOffset(truncated), truncated.endOffset());
     states.restoreLastSeenTimes(times, loaded.snapshot());
     states.markTimesUnsaved();
     if (loaded.removed()) {
@@ -125,7 +135,7 @@ public final class LogProducers {
       ProducerStates earlier = new ProducerStates(heap, log.id.topicPartition().toString());
       new ProducerLoader(
               log.disk, log.folder, log.disk.list(log.folder), earlier, now.segments(), log.nowMs())
-          .replayTo(now.startOffset(), offset);
+          .replayTo(replayStartOffset(now), offset);
       return earlier.snapshot();
     } finally {
       log.maintenance.unlock();

@@ -454,7 +454,11 @@ public final class LogTruncation {
     // continues after the store's records.
     if (start > old.startOffset() && (snapshot.isEmpty() || offset == old.endOffset())) {
       // Recovery must not use the producer state of the old records once they are gone.
-      prepareSnapshots(start, snapshot);
+      // Without a snapshot, it would replay those of a tiered log.
+      boolean isTiered = log.config().localRetention().isPresent();
+      Optional<ByteBuffer> none =
+          isTiered ? Optional.of(ProducerStates.emptySnapshot()) : Optional.empty();
+      prepareSnapshots(start, snapshot.or(() -> none));
       log.disk.fsyncDirectory(log.folder);
       var _ = segments.raiseStart(start);
     }

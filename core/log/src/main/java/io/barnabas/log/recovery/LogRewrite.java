@@ -150,6 +150,12 @@ final class LogRewrite {
    * @return the log end offset
    */
   long run(FolderListing listing, long minEndOffset) throws IOException {
+    if (!survey.baseOffsets().isEmpty()) {
+      // These segments are below the log start offset. The next load might keep them, unrepaired.
+      for (long base : listing.segments().headMap(survey.baseOffsets().first()).keySet()) {
+        SegmentFiles.delete(disk, folder, base);
+      }
+    }
     for (long base : listing.indexed()) {
       // An index without its segment would make the next load report the segment as lost.
       if (!listing.segments().containsKey(base)) {
