@@ -199,8 +199,8 @@ public final class LogLoader {
   }
 
   /**
-   * Returns the segment files from the log start offset on, and deletes those below it, unless
-   * the producer state needs them. Throws if a needed segment is missing.
+   * Returns the segment files from the log start offset on, and deletes those below it, unless the
+   * producer state needs them. Throws if a needed segment is missing.
    */
   private NavigableMap<Long, Path> findSegments() throws IOException {
     long start = evidence.startOffset();
