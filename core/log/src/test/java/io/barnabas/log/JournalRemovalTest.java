@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -143,6 +144,7 @@ class JournalRemovalTest {
   /** A corrupt journal is set aside with all its files, and any other is deleted. */
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aCrashAtAnyDiskOperationKeepsTheReplacement(CrashMode mode) throws IOException {
     for (Damage damage : Damage.values()) {
       // The journal uses its files in turn, so one truncation is in a file with a lower number.

@@ -29,6 +29,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -174,6 +175,7 @@ class TieredLogTest {
   /** A follower takes its start offset from the leader, whose segments may end elsewhere. */
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 9})
+  @Tag("slow")
   void aPowerLossKeepsTheProducersBelowTheLocalStart(int startOffset) {
     for (CrashMode mode : CrashMode.values()) {
       RestartedLog.cutPowerEverywhere(

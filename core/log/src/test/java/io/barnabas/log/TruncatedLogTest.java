@@ -37,6 +37,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,6 +124,7 @@ class TruncatedLogTest {
    */
   @ParameterizedTest
   @CsvSource({"6, false", "10, false", "20, false", "10, true"})
+  @Tag("slow")
   void aCrashNeverLeavesTheEndBelowTheOffsetOfARestart(int offset, boolean hasSnapshot) {
     for (CrashMode mode : CrashMode.values()) {
       int operation = 0;
@@ -159,6 +161,7 @@ class TruncatedLogTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {20, 30})
+  @Tag("slow")
   void aCrashInARestartKeepsTheProducersOfTieredRecords(int offset) {
     for (CrashMode mode : CrashMode.values()) {
       int operation = 0;
