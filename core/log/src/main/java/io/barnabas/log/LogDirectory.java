@@ -825,8 +825,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
       applyRetention(trimmed, /* rollsForUpload= */ false);
     }
     List<PartitionLog> due = new ArrayList<>();
-    List<PartitionLog> tiered =
-        logs.all().stream().filter(log -> log.config().localRetention().isPresent()).toList();
+    List<PartitionLog> tiered = logs.all().stream().filter(log -> log.config().isTiered()).toList();
     runOnEachLog(
         tiered,
         log -> {

@@ -162,7 +162,7 @@ public final class LogMove {
    */
   private void restartCopyAt(long offset, PartitionLog log) throws IOException {
     Optional<ByteBuffer> producers =
-        log.config().localRetention().isPresent()
+        log.config().isTiered()
             ? Optional.of(log.parts().producers().snapshotAt(offset))
             : Optional.empty();
     copy.truncateFullyAndStartAt(offset, producers, ANY_EPOCH);

@@ -171,7 +171,8 @@ public final class LogLoader {
       NavigableMap<Long, Path> files = findSegments();
       List<Long> unread = loadSegments(files);
       if (!unread.isEmpty() && unread.getFirst() <= evidence.startOffset()) {
-        // Damage below the log start offset must not cost the records after it.
+        // A segment that was kept below the log start offset is damaged or missing. The load begins
+        // again without those segments, so that the records after them are not taken for a tail.
         segments.forEach(Segment::retire);
         segments.clear();
         deleteSegmentsBelowStart(files);
@@ -237,11 +238,11 @@ public final class LogLoader {
   }
 
   /**
-   * Returns whether only the segments below a base offset have the producers of a tiered log's
-   * earlier records. Retention removes them once it has written the snapshot.
+   * Returns whether the log is tiered and lacks the producer snapshot at a base offset. The earlier
+   * segments are then needed to rebuild the producer state, until retention writes that snapshot.
    */
   private boolean needsSegmentsBelow(long baseOffset) {
-    return log.config().localRetention().isPresent()
+    return log.config().isTiered()
         && !found.names().contains(Path.of(Segment.name(baseOffset, ".snapshot")));
   }
 

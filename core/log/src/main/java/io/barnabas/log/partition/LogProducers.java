@@ -72,7 +72,7 @@ public final class LogProducers {
    * records below a tiered log's start offset may be in tiered storage, so their producers count.
    */
   private long replayStartOffset(LogState state) {
-    return log.config().localRetention().isPresent()
+    return log.config().isTiered()
         ? Math.min(state.startOffset(), state.segments().getFirst().baseOffset)
         : state.startOffset();
   }

@@ -114,8 +114,7 @@ public final class LogRetention implements RetentionLimits {
         roll(nowMs);
       }
       boolean hasRetention =
-          log.config().cleanupPolicy().contains("delete")
-              || log.config().localRetention().isPresent();
+          log.config().cleanupPolicy().contains("delete") || log.config().isTiered();
       if (hasRetention && !isPostponed.getAsBoolean()) {
         long durable =
             Math.min(flushes.durableEnd(), segments.highWatermark().orElse(Long.MAX_VALUE));
@@ -197,9 +196,7 @@ public final class LogRetention implements RetentionLimits {
     try {
       flushes.flush();
       long first = log.queryUnderLock(this::firstBaseOffsetToKeep);
-      if (lifecycle.isUsable()
-          && log.config().localRetention().isPresent()
-          && segments.state().indexOf(first) > 0) {
+      if (lifecycle.isUsable() && log.config().isTiered() && segments.state().indexOf(first) > 0) {
         // The records stay in tiered storage, so a retry of them must remain a duplicate.
         maintenance.saveSnapshotBeforeRemoval(first);
       }

@@ -453,12 +453,11 @@ public final class LogTruncation {
     // that case the start offset is not raised. No offset is used twice, because a tiered leader
     // continues after the store's records.
     if (start > old.startOffset() && (snapshot.isEmpty() || offset == old.endOffset())) {
-      // Recovery must not use the producer state of the old records once they are gone.
-      // Without a snapshot, it would replay those of a tiered log.
-      boolean isTiered = log.config().localRetention().isPresent();
-      Optional<ByteBuffer> none =
-          isTiered ? Optional.of(ProducerStates.emptySnapshot()) : Optional.empty();
-      prepareSnapshots(start, snapshot.or(() -> none));
+      // Recovery must not use the producer state of the old records once they are gone. It replays
+      // all records of a tiered log that has no snapshot, so a tiered log gets an empty one.
+      boolean needsEmptySnapshot = snapshot.isEmpty() && log.config().isTiered();
+      prepareSnapshots(
+          start, needsEmptySnapshot ? Optional.of(ProducerStates.emptySnapshot()) : snapshot);
       log.disk.fsyncDirectory(log.folder);
       var _ = segments.raiseStart(start);
     }
@@ -473,7 +472,7 @@ public final class LogTruncation {
     String own = Segment.name(offset, SNAPSHOT);
     if (snapshot.isPresent()) {
       log.directory.writeUsingReserveIfFull(
-          () -> AtomicFiles.replace(log.disk, log.folder.resolve(own), snapshot.get().slice()));
+          () -> AtomicFiles.replace(log.disk, log.folder.resolve(own), snapshot.get()));
     }
     for (Path file : log.disk.list(log.folder)) {
       String name = file.toString();

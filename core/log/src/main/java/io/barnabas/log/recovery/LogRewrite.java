@@ -151,7 +151,8 @@ final class LogRewrite {
    */
   long run(FolderListing listing, long minEndOffset) throws IOException {
     if (!survey.baseOffsets().isEmpty()) {
-      // These segments are below the log start offset. The next load might keep them, unrepaired.
+      // A repair ignores the segments below the log start offset. They are deleted, because the
+      // next load of a tiered log could read them and fail again.
       for (long base : listing.segments().headMap(survey.baseOffsets().first()).keySet()) {
         SegmentFiles.delete(disk, folder, base);
       }

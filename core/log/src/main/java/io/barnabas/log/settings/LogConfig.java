@@ -109,6 +109,10 @@ public record LogConfig(
     return cleanupPolicy.contains("compact");
   }
 
+  public boolean isTiered() {
+    return localRetention.isPresent();
+  }
+
   /**
    * Returns the age at which the active segment is rolled. For a compacted topic, {@code
    * max.compaction.lag.ms} also limits it, because the cleaner skips the active segment.
