@@ -262,10 +262,11 @@ public final class Operator {
 
   /** Returns whether a partition of the topic got another leader. */
   public boolean elect(ElectionType type, String topic) {
-    run.nodes()
-        .injected(
-            type == ElectionType.PREFERRED ? Fault.PREFERRED_ELECTION : Fault.UNCLEAN_ELECTION,
-            InjectedFaults.OPERATOR);
+    if (type == ElectionType.PREFERRED) {
+      run.nodes().injected(Fault.PREFERRED_ELECTION, InjectedFaults.OPERATOR);
+    } else {
+      run.nodes().faults().addUncleanElection(topic);
+    }
     var request =
         new ElectLeadersRequestData().setElectionType(type.value).setTimeoutMs(Client.TIMEOUT_MS);
     List<Integer> numbers = run.partitions(topic).stream().map(TopicPartition::partition).toList();

@@ -222,8 +222,8 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
    */
   private boolean mayNotKnowOfUncleanElection(ClusterEvent event) {
     return !ReleaseLevels.hasReplicaHealth(before)
-        && faults.hit(OPERATOR, Fault.UNCLEAN_ELECTION)
         && event instanceof ClusterEvent.OfPartition each
+        && faults.hadUncleanElection(each.partition().topic())
         && each.transition().before().isr().equals(List.of(event.cause().node()));
   }
 

@@ -3,6 +3,7 @@ package io.barnabas.clusters.simulation.causes;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -49,6 +50,7 @@ public final class InjectedFaults {
   }
 
   private final Map<Integer, Set<Fault>> byNode = new TreeMap<>();
+  private final Set<String> topicsWithUncleanElection = new HashSet<>();
 
   private boolean keepsBadDisksOnOneNode;
   private OptionalInt firstWithBadDisk = OptionalInt.empty();
@@ -67,6 +69,16 @@ public final class InjectedFaults {
     for (int node : nodes) {
       byNode.computeIfAbsent(node, _ -> EnumSet.noneOf(Fault.class)).add(fault);
     }
+  }
+
+  /** Notes that the operator has asked for an unclean election of a topic's partitions. */
+  public void addUncleanElection(String topic) {
+    add(Fault.UNCLEAN_ELECTION, OPERATOR);
+    topicsWithUncleanElection.add(topic);
+  }
+
+  boolean hadUncleanElection(String topic) {
+    return topicsWithUncleanElection.contains(topic);
   }
 
   public boolean hit(int node, Fault... anyOf) {
