@@ -788,6 +788,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
           } else {
             log.writeRecoveryFiles();
           }
+          log.parts().maintenance().makeStartRecoverable();
         });
     stamp.renew();
     services.checkpoint();

@@ -243,6 +243,7 @@ public final class LogMove {
       }
       copy.flush();
       trimCopyToSource(log);
+      copy.parts().maintenance().makeStartRecoverable();
       if (endOffset() != log.view().logEndOffset()) {
         throw new KafkaStorageException("The copy of " + id() + " is not whole");
       }

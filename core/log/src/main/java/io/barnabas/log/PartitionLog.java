@@ -396,9 +396,20 @@ public final class PartitionLog {
    * Checkpoints the raised log start offsets of several logs in one data directory, unless they are
    * already durable.
    *
-   * @throws KafkaStorageException if the directory has failed, or its disk is full
+   * @throws KafkaStorageException if the directory has failed, its disk is full, or too many files
+   *     are open
    */
   public static void checkpointStartOffsets(List<PartitionLog> raised) {
+    for (PartitionLog log : raised) {
+      try {
+        log.parts.maintenance().makeStartRecoverable();
+      } catch (NotWrittenException e) {
+        throw new KafkaStorageException(
+            "The start offset of %s cannot be checkpointed now: %s"
+                .formatted(log.id(), e.getMessage()),
+            e);
+      }
+    }
     if (!raised.isEmpty()) {
       DirectoryServices directory = raised.getFirst().parts.context().directory;
       directory.checkpointStartOffsets(raised.stream().map(log -> log.parts.flushes()).toList());

@@ -30,6 +30,10 @@ final class RestartedLog {
     this.config = config;
   }
 
+  SimulatedDisk disk() {
+    return disk;
+  }
+
   static World world(PartitionLog log) {
     return log.parts().context().directory.world();
   }

@@ -4,17 +4,13 @@ import static io.barnabas.log.Samples.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.partition.TransactionEnd;
-import io.barnabas.log.producer.ProducerStates;
-import io.barnabas.log.recovery.LogRepair;
-import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.tiered.Upload;
 import io.barnabas.log.tiered.UploadBacklog;
-import io.barnabas.world.Disk;
+import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -26,10 +22,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -175,31 +171,47 @@ class TieredLogTest {
   /** A follower takes its start offset from the leader, whose segments may end elsewhere. */
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 9})
-  @Tag("slow")
   void aPowerLossKeepsTheProducersBelowTheLocalStart(int startOffset) {
     for (CrashMode mode : CrashMode.values()) {
       RestartedLog.cutPowerEverywhere(
           CONFIG,
           mode,
           log -> {
-            fill(log);
-            Samples.flushed(log);
-            loseSnapshots(log);
+            fillWithoutSnapshots(log);
             log.raiseStartOffset(startOffset);
+            // Any other log of the data directory can cause a checkpoint at this time.
+            log.parts().context().directory.checkpoint();
             PartitionLog.checkpointStartOffsets(List.of(log));
+            assertThat(log.checkpointedStartOffset()).isEqualTo(startOffset);
             startAfterRetention(log, OptionalLong.of(0));
           },
-          log -> {
-            if (log.view().logEndOffset() > 0) {
-              assertKnowsTheFirstBatch(log);
-            }
-          });
+          TieredLogTest::assertKnowsTheFirstBatchUnlessLost);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(CrashMode.class)
+  void aPowerLossKeepsTheProducersBelowTheLocalStartWithDeferredFsync(CrashMode mode) {
+    RestartedLog.cutPowerEverywhere(
+        Samples.config("remote.storage.enable", "true", "flush.messages", "1000"),
+        mode,
+        log -> {
+          fill(log);
+          log.deleteRecordsBefore(9);
+        },
+        TieredLogTest::assertKnowsTheFirstBatchUnlessLost);
+  }
+
+  private static void assertKnowsTheFirstBatchUnlessLost(PartitionLog log) throws IOException {
+    if (log.view().logEndOffset() > 0) {
+      assertKnowsTheFirstBatch(log);
     }
   }
 
   /** Leaves the files as a crash does that comes before the rolled segments are sealed. */
-  private static void loseSnapshots(PartitionLog log) throws IOException {
-    log.parts().maintenance().sealRolledSegments();
+  private static void fillWithoutSnapshots(PartitionLog log) throws IOException {
+    fill(log);
+    log.sealRolledSegments();
     SegmentFiles.deleteSnapshotsBelow(RestartedLog.world(log).disk(), Samples.FOLDER, 100);
   }
 
@@ -207,74 +219,102 @@ class TieredLogTest {
   @ValueSource(ints = {2, 4, 6})
   void anUploadHasTheProducersBelowTheLocalStart(int startOffset) {
     restarted.run(log -> {
-      fill(log);
-      loseSnapshots(log);
+      fillWithoutSnapshots(log);
       ByteBuffer expected = log.parts().producers().snapshotAt(8);
       log.raiseStartOffset(startOffset);
+      assertThat(log.parts().producers().snapshotAt(8)).isEqualTo(expected);
       assertThat(startAfterRetention(log, OptionalLong.of(0))).isEqualTo(startOffset);
       assertThat(log.parts().producers().snapshotAt(8)).isEqualTo(expected);
     });
   }
 
   @Test
-  void aMissingSegmentBelowTheLocalStartCostsNoRecord() {
-    SimulatedDisk disk = new SimulatedDisk(1L << 30);
-    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
-    RunEnd end =
-        world.run(() -> {
-          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
-            PartitionLog log = directory.openOrCreate(Samples.ID, CONFIG);
-            fill(log);
-            Samples.flushed(log);
-            loseSnapshots(log);
-            log.raiseStartOffset(9);
-          }
-          SegmentFiles.delete(disk, Samples.FOLDER, 4);
-          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
-            PartitionLog log = directory.openOrCreate(Samples.ID, CONFIG);
-            assertThat(log.view().logStartOffset()).isEqualTo(9);
-            assertThat(log.view().logEndOffset()).isEqualTo(10);
-          }
-        });
-    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  void aTruncationKeepsTheProducersBelowAStartThatWasJustRaised() {
+    restarted.run(log -> {
+      fillWithoutSnapshots(log);
+      log.raiseStartOffset(6);
+      log.truncateTo(9, 0);
+      assertKnowsTheFirstBatch(log);
+    });
+    restarted.run(log -> {
+      assertThat(log.view().logStartOffset()).isEqualTo(6);
+      assertKnowsTheFirstBatch(log);
+    });
   }
 
-  /** The load trusts the index, and only the replay of the producers reads the marker. */
   @Test
-  void aRepairRemovesASegmentWithACorruptMarkerBelowTheLocalStart() {
-    LogConfig config =
-        Samples.config(
-            "segment.bytes", "400", "remote.storage.enable", "true", "index.interval.bytes", "1");
-    SimulatedDisk disk = new SimulatedDisk(1L << 30);
-    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
-    RunEnd end =
-        world.run(() -> {
-          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
-            PartitionLog log = directory.openOrCreate(Samples.ID, config);
-            log.endTransaction(new TransactionEnd(9, (short) 0, 0, false, 0), 0);
-            Samples.fill(log, 12);
-            Samples.flushed(log);
-            loseSnapshots(log);
-            log.raiseStartOffset(11);
-          }
-          disk.corrupt(Samples.FOLDER.resolve(Segment.name(0, ".log")), 70, 1);
-          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
-            assertThatThrownBy(() -> directory.openOrCreate(Samples.ID, config))
-                .hasMessageContaining("has a marker that does not match");
-            LogRepair repair =
-                directory.beginRepair(Samples.ID, config, 0, new OffsetRange(0, 1), 0);
-            repair.survey(() -> {});
-            PartitionLog log = directory.finishRepair(Samples.ID, config, repair, false);
-            assertThat(repair.lostOffsets()).isEmpty();
-            assertThat(log.view().logEndOffset()).isEqualTo(12);
-          }
-        });
-    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  void aLogThatWasTrimmedBeforeItWasTieredKeepsTheProducersFromThereOn() {
+    restarted.run(log -> {
+      log.updateConfig(Samples.config());
+      Samples.fill(log, 1);
+      log.deleteRecordsBefore(1);
+      log.updateConfig(CONFIG);
+      log.append(Samples.idempotent(5, 0, 0, 1), CLIENT);
+      Samples.fill(log, 3);
+      log.deleteRecordsBefore(2);
+      log.deleteRecordsBefore(3);
+      assertThat(restarted.disk().exists(snapshotFile(2))).as("a needless snapshot").isFalse();
+    });
+    restarted.run(TieredLogTest::assertKnowsTheFirstBatch);
+  }
+
+  @Test
+  void aCorruptSnapshotIsWrittenAgainBeforeItsRecordsAreRemoved() {
+    restarted.run(log -> {
+      fillWithoutSnapshots(log);
+      Samples.overwrite(RestartedLog.world(log), snapshotFile(8), "");
+      assertThat(startAfterRetention(log, OptionalLong.of(8))).isEqualTo(8);
+    });
+    restarted.run(TieredLogTest::assertKnowsTheFirstBatch);
+  }
+
+  private static Path snapshotFile(long offset) {
+    return Samples.FOLDER.resolve(Segment.name(offset, ".snapshot"));
+  }
+
+  @Test
+  void aFullDiskDoesNotDelayTheRemovalOfUploadedSegments() {
+    restarted.run(log -> {
+      fillWithoutSnapshots(log);
+      restarted.disk().refuseAlways(DiskOperation.APPEND, it -> it.toString().contains("snapshot"));
+      assertThat(startAfterRetention(log, OptionalLong.of(8))).isEqualTo(8);
+      assertThat(restarted.disk().exists(snapshotFile(8))).isFalse();
+      assertThat(restarted.disk().exists(Samples.log(4))).isFalse();
+      restarted.disk().heal();
+    });
+  }
+
+  @Test
+  void aCorruptMarkerDoesNotDelayTheRemovalOfUploadedSegments() {
+    restarted.run(log -> {
+      log.endTransaction(new TransactionEnd(9, (short) 0, 0, false, 0), 0);
+      fillWithoutSnapshots(log);
+      restarted.disk().corrupt(Samples.log(0), 70, 1);
+      assertThat(startAfterRetention(log, OptionalLong.of(9))).isEqualTo(9);
+      assertThat(restarted.disk().exists(Samples.log(0))).isFalse();
+      assertThat(Samples.valuesOf(log)).isEqualTo(Samples.expected(9, 10));
+    });
+  }
+
+  @Test
+  void theStartOffsetWaitsForItsSnapshotWhileTooManyFilesAreOpen() {
+    restarted.run(log -> {
+      fillWithoutSnapshots(log);
+      restarted.disk().limitOpenFiles(0);
+      assertThatThrownBy(() -> log.deleteRecordsBefore(8))
+          .hasMessageContaining("cannot be checkpointed now");
+      restarted.disk().limitOpenFiles(Integer.MAX_VALUE);
+      log.parts().context().directory.checkpoint();
+      assertThat(log.checkpointedStartOffset()).isZero();
+      startAfterRetention(log, OptionalLong.of(0));
+      assertThat(log.checkpointedStartOffset()).isEqualTo(8);
+    });
+    restarted.run(TieredLogTest::assertKnowsTheFirstBatch);
   }
 
   @ParameterizedTest
   @EnumSource(CrashMode.class)
-  void anInterruptedRestartWithoutASnapshotDoesNotBringOldProducersBack(CrashMode mode) {
+  void anInterruptedRestartWithoutASnapshotHasTheProducersOfItsRecords(CrashMode mode) {
     RestartedLog.cutPowerEverywhere(
         CONFIG,
         mode,
@@ -285,21 +325,30 @@ class TieredLogTest {
         log -> {
           if (log.view().logStartOffset() > 0) {
             assertThat(log.producers()).isEmpty();
+          } else {
+            assertKnowsTheFirstBatchUnlessLost(log);
           }
         });
   }
 
-  /** The sealing of a segment retries its snapshot in this way after a full disk. */
-  @Test
-  void aFileThatIsWrittenAgainFromTheSameBufferIsWhole() {
-    restarted.run(log -> {
-      Disk disk = RestartedLog.world(log).disk();
-      Path file = Samples.FOLDER.resolve(Segment.name(0, ".snapshot"));
-      ByteBuffer snapshot = ProducerStates.emptySnapshot();
-      AtomicFiles.replace(disk, file, snapshot);
-      AtomicFiles.replace(disk, file, snapshot);
-      assertThat(ProducerStates.isIntact(Disk.read(disk, file))).isTrue();
-    });
+  @ParameterizedTest
+  @EnumSource(CrashMode.class)
+  void aRestartRightAfterTheStartWasRaisedUsesNoOffsetTwice(CrashMode mode) {
+    AtomicBoolean isFilled = new AtomicBoolean();
+    RestartedLog.cutPowerEverywhere(
+        CONFIG,
+        mode,
+        log -> {
+          fill(log);
+          isFilled.set(true);
+          log.raiseStartOffset(10);
+          log.truncateFullyAndStartAt(100, 0);
+        },
+        log -> {
+          if (isFilled.getAndSet(false)) {
+            assertThat(log.view().logEndOffset()).isIn(10L, 100L);
+          }
+        });
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import org.apache.kafka.common.TopicIdPartition;
 public interface CheckpointedLog {
   TopicIdPartition id();
 
+  /** Returns the start offset that the log is to have after a crash. */
   long startOffset();
 
   /** Returns the offset from which on recovery has to check the log after a crash. */

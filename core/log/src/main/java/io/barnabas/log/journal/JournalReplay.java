@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * those, and removes the journal. If that is interrupted, the next startup repeats it.
  *
  * <p>A replay may recreate segments that retention had removed. They are below the log start
- * offset, and are removed again when the log is opened, or by the next retention check.
+ * offset, and are removed again when the log is opened.
  */
 public final class JournalReplay {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);

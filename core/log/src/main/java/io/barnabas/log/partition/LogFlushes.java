@@ -138,7 +138,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
 
   @Override
   public long startOffset() {
-    return segments.state().startOffset();
+    return segments.recoveryStartOffset();
   }
 
   @Override

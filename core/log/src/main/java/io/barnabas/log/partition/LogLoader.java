@@ -170,14 +170,6 @@ public final class LogLoader {
     try {
       NavigableMap<Long, Path> files = findSegments();
       List<Long> unread = loadSegments(files);
-      if (!unread.isEmpty() && unread.getFirst() <= evidence.startOffset()) {
-        // A segment that was kept below the log start offset is damaged or missing. The load begins
-        // again without those segments, so that the records after them are not taken for a tail.
-        segments.forEach(Segment::retire);
-        segments.clear();
-        deleteSegmentsBelowStart(files);
-        return new LogLoader(log, known).load();
-      }
       restoreFirstEpochs();
       checkAndTruncateTail(unread);
       cleanUpSegments();
@@ -200,8 +192,8 @@ public final class LogLoader {
   }
 
   /**
-   * Returns the segment files from the log start offset on, and deletes those below it, unless the
-   * producer state needs them. Throws if a needed segment is missing.
+   * Returns the segment files from the log start offset on, and deletes those below it. Throws if a
+   * needed segment is missing.
    */
   private NavigableMap<Long, Path> findSegments() throws IOException {
     long start = evidence.startOffset();
@@ -224,26 +216,10 @@ public final class LogLoader {
         throw new CorruptLogException(logFile(start), 0, start, logs.firstKey() - 1, "is gone");
       }
     }
-    Long first = logs.floorKey(start);
-    if (first != null && !needsSegmentsBelow(first)) {
-      deleteSegmentsBelowStart(logs);
-    }
-    return logs;
-  }
-
-  private void deleteSegmentsBelowStart(NavigableMap<Long, Path> logs) throws IOException {
-    while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= evidence.startOffset()) {
+    while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= start) {
       SegmentFiles.delete(disk, folder, logs.pollFirstEntry().getKey());
     }
-  }
-
-  /**
-   * Returns whether the log is tiered and lacks the producer snapshot at a base offset. The earlier
-   * segments are then needed to rebuild the producer state, until retention writes that snapshot.
-   */
-  private boolean needsSegmentsBelow(long baseOffset) {
-    return log.config().isTiered()
-        && !found.names().contains(Path.of(Segment.name(baseOffset, ".snapshot")));
+    return logs;
   }
 
   private Path logFile(long baseOffset) {

@@ -2,7 +2,10 @@ package io.barnabas.log.partition;
 
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.ReservedSpace;
+import io.barnabas.log.producer.ProducerStates;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
+import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -122,21 +125,76 @@ public final class LogMaintenance {
   }
 
   /**
-   * Writes the producer snapshot at a segment's base offset if it is missing, before the earlier
-   * segments are removed. A full disk does not delay that removal, because it frees the space. The
-   * caller holds the maintenance lock.
+   * Lets the next checkpoint store the raised start offset of a tiered log. First it writes what
+   * recovery needs to know the producers of the records below that offset.
+   *
+   * @throws NotWrittenException if too many files are open, so that the earlier offset stays
    */
-  void saveSnapshotBeforeRemoval(long baseOffset) throws IOException {
-    sealRolledSegments();
-    if (log.disk.exists(snapshotFile(baseOffset))) {
+  public void makeStartRecoverable() throws NotWrittenException {
+    if (segments.recoveryStartOffset() == segments.state().startOffset()) {
       return;
     }
-    ByteBuffer snapshot = producers.snapshotAt(baseOffset);
+    log.maintenance.lock();
     try {
-      log.directory.writeUsingReserveIfFull(
-          () -> transactions.saveIndexesWithFiles(Map.of(snapshotFile(baseOffset), snapshot)));
-    } catch (NotWrittenException e) {
-      if (!ReservedSpace.isForLackOfSpace(e)) {
+      if (lifecycle.isUsable()) {
+        lifecycle.runHandlingIoErrors(() -> makeRecoverableFrom(segments.state()));
+      }
+    } finally {
+      log.maintenance.unlock();
+    }
+  }
+
+  private void makeRecoverableFrom(LogState now) throws IOException {
+    long start = now.startOffset();
+    // Recovery discards the snapshots of a log that ends below its start offset.
+    if (flushes.durableEnd() < start) {
+      flushes.flush();
+    }
+    if (flushes.durableEnd() < start) {
+      throw new NotWrittenException(log.folder, new IOException("its fsync was postponed"));
+    }
+    sealRolledSegments();
+    // The snapshot is at the segment's base, unless the earlier start was inside that segment too.
+    long base = now.segments().get(now.indexOf(start)).baseOffset;
+    long offset = Math.max(base, segments.recoveryStartOffset());
+    if (hasIntactSnapshot(base, offset)) {
+      // The write of that snapshot may have failed just before this fsync.
+      log.disk.fsyncDirectory(log.folder);
+    } else {
+      saveSnapshotIfPossible(offset);
+    }
+    log.lock.lock();
+    try {
+      segments.markRecoverableFrom(start);
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
+  private boolean hasIntactSnapshot(long firstOffset, long lastOffset) throws IOException {
+    for (Path name : log.disk.list(log.folder)) {
+      Path file = log.folder.resolve(name);
+      // The names have the same length, so they sort by their offsets.
+      if (name.toString().endsWith(".snapshot")
+          && file.compareTo(snapshotFile(firstOffset)) >= 0
+          && file.compareTo(snapshotFile(lastOffset)) <= 0
+          && ProducerStates.isIntact(Disk.read(log.disk, file))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Writes the producer snapshot for an earlier offset. It gives up if the disk is full or a
+   * segment below that offset is corrupt, because the removal of those segments ends both
+   * conditions. It leaves the reserved space to the checkpoint, without which nothing is removed.
+   */
+  private void saveSnapshotIfPossible(long offset) throws IOException {
+    try {
+      transactions.saveIndexesWithFiles(Map.of(snapshotFile(offset), producers.snapshotAt(offset)));
+    } catch (NotWrittenException | CorruptLogException e) {
+      if (e instanceof NotWrittenException refused && !ReservedSpace.isForLackOfSpace(refused)) {
         throw e;
       }
       LOG.warn("{} may forget the producers of its uploaded records: {}", log.id, e.getMessage());
@@ -270,7 +328,10 @@ public final class LogMaintenance {
       if (clean) {
         sealRolledSegments();
         flushes.flush();
+        makeStartRecoverable();
       }
+    } catch (NotWrittenException e) {
+      LOG.warn("{} keeps its earlier log start offset: {}", log.id, e.getMessage());
     } catch (IOException e) {
       log.directory.fail(e);
     } finally {

@@ -59,22 +59,12 @@ public final class LogProducers {
     LogState now = segments.state();
     ProducerLoader.Producers loaded =
         new ProducerLoader(log.disk, log.folder, names, states, now.segments(), log.nowMs())
-            .open(replayStartOffset(now), now.endOffset());
+            .open(now.startOffset(), now.endOffset());
     unstable = states.unstableTransactions(now.startOffset());
     boolean hadOtherTimes = !restoreTimes(loaded.snapshot());
     expireIdleProducers(log.nowMs());
     return new ProducerLoader.Producers(
         loaded.snapshot(), loaded.removed(), loaded.needsFsyncBeforeAppend() || hadOtherTimes);
-  }
-
-  /**
-   * Returns the offset from which the producer state is replayed if there is no snapshot. The
-   * records below a tiered log's start offset may be in tiered storage, so their producers count.
-   */
-  private long replayStartOffset(LogState state) {
-    return log.config().isTiered()
-        ? Math.min(state.startOffset(), state.segments().getFirst().baseOffset)
-        : state.startOffset();
   }
 
   /**
@@ -102,9 +92,10 @@ public final class LogProducers {
    */
   void reload(LogState truncated, ProducerTimes times) throws IOException {
     List<Path> names = log.disk.list(log.folder);
+    long start = Math.min(truncated.startOffset(), segments.recoveryStartOffset());
     ProducerLoader.Producers loaded =
         new ProducerLoader(log.disk, log.folder, names, states, truncated.segments(), log.nowMs())
-            .loadAfterTruncation(replayStartOffset(truncated), truncated.endOffset());
+            .loadAfterTruncation(start, truncated.endOffset());
     states.restoreLastSeenTimes(times, loaded.snapshot());
     states.markTimesUnsaved();
     if (loaded.removed()) {
@@ -135,7 +126,7 @@ public final class LogProducers {
       ProducerStates earlier = new ProducerStates(heap, log.id.topicPartition().toString());
       new ProducerLoader(
               log.disk, log.folder, log.disk.list(log.folder), earlier, now.segments(), log.nowMs())
-          .replayTo(replayStartOffset(now), offset);
+          .replayTo(segments.recoveryStartOffset(), offset);
       return earlier.snapshot();
     } finally {
       log.maintenance.unlock();

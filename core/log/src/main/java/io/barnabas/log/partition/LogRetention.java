@@ -92,7 +92,9 @@ public final class LogRetention implements RetentionLimits {
       if (lifecycle.isUsable()) {
         producers.saveLastSeenTimesIfDue();
       }
-      return raiseStartUnderMaintenanceLock(rollsForUpload);
+      boolean mayRemove = raiseStartUnderMaintenanceLock(rollsForUpload);
+      maintenance.makeStartRecoverable();
+      return mayRemove;
     } finally {
       log.maintenance.unlock();
     }
@@ -195,14 +197,7 @@ public final class LogRetention implements RetentionLimits {
     log.maintenance.lock();
     try {
       flushes.flush();
-      long first = log.queryUnderLock(this::firstBaseOffsetToKeep);
-      if (lifecycle.isUsable() && log.config().isTiered() && segments.state().indexOf(first) > 0) {
-        // The records stay in tiered storage, so a retry of them must remain a duplicate.
-        maintenance.saveSnapshotBeforeRemoval(first);
-      }
-      List<Segment> gone =
-          log.queryUnderLock(
-              () -> lifecycle.isUsable() ? segments.detachSegmentsBelow(first) : List.of());
+      List<Segment> gone = detachSegmentsBelowStart();
       // The log's lock is not held here, because removing many files on a slow disk would block
       // appends for long.
       for (Segment segment : gone) {
@@ -212,6 +207,7 @@ public final class LogRetention implements RetentionLimits {
         remove(segment);
       }
       if (!gone.isEmpty()) {
+        long first = segments.state().segments().getFirst().baseOffset;
         SegmentFiles.deleteSnapshotsBelow(log.disk, log.folder, first);
       }
     } finally {
@@ -219,18 +215,29 @@ public final class LogRetention implements RetentionLimits {
     }
   }
 
-  /** Returns the base offset of the first segment that must not be removed yet. */
-  private long firstBaseOffsetToKeep() {
-    LogState now = segments.state();
-    // A segment without an fsynced record may not have a durable name yet. A replay recreates it
-    // only if an earlier segment exists.
-    long durable = flushes.durableEnd();
-    // The log start offset may have been raised again since its checkpoint, and recovery would
-    // treat the removed files as lost.
-    long below =
-        Math.min(
-            flushes.checkpointedStartOffset(), now.endOffset() > durable ? durable - 1 : durable);
-    return now.segments().get(now.indexOf(below)).baseOffset;
+  /**
+   * Removes the segments below the log start offset from the log's state, so that no new reader
+   * finds them, and returns them.
+   */
+  private List<Segment> detachSegmentsBelowStart() {
+    log.lock.lock();
+    try {
+      LogState now = segments.state();
+      if (!lifecycle.isUsable()) {
+        return List.of();
+      }
+      // A segment without an fsynced record may not have a durable name yet. A replay recreates it
+      // only if an earlier segment exists.
+      long durable = flushes.durableEnd();
+      // The log start offset may have been raised again since its checkpoint, and recovery would
+      // treat the removed files as lost.
+      long below =
+          Math.min(
+              flushes.checkpointedStartOffset(), now.endOffset() > durable ? durable - 1 : durable);
+      return segments.detachSegmentsBelow(below);
+    } finally {
+      log.lock.unlock();
+    }
   }
 
   private void remove(Segment segment) throws IOException {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Owns a log's segments: the {@link LogState} that readers see, and which segments still need an
- * fsync or their index files. Callers hold the log's lock, except for {@link #state} and the high
- * watermark.
+ * fsync or their index files. Callers hold the log's lock, except for {@link #state}, {@link
+ * #recoveryStartOffset} and the high watermark.
  */
 public final class LogSegments {
   /**
@@ -35,6 +35,12 @@ public final class LogSegments {
    * write later records after them.
    */
   private boolean hasUnsyncedTruncation;
+
+  /**
+   * The start offset that a tiered log had before it was raised, for as long as recovery needs the
+   * records from there on to rebuild the producer state. See {@link #recoveryStartOffset}.
+   */
+  private volatile OptionalLong previousStart = OptionalLong.empty();
 
   private volatile LogState state;
   private volatile Optional<LongSupplier> highWatermark = Optional.empty();
@@ -242,8 +248,30 @@ public final class LogSegments {
     if (offset <= old.startOffset()) {
       return false;
     }
+    if (log.config().isTiered()) {
+      previousStart = OptionalLong.of(recoveryStartOffset());
+    }
     state = old.withStart(offset);
     return true;
+  }
+
+  /**
+   * Returns the start offset that a checkpoint may store. It is also where a replay of the producer
+   * state begins if there is no snapshot.
+   *
+   * <p>It is the log start offset, except just after a tiered log's start was raised. The records
+   * below that start remain in tiered storage, so a retry of them must remain a duplicate. This
+   * offset therefore stays behind until a producer snapshot covers them.
+   */
+  long recoveryStartOffset() {
+    // The state is read first, because a raise writes it last.
+    long start = state.startOffset();
+    return Math.min(start, previousStart.orElse(start));
+  }
+
+  /** Records that recovery no longer needs the records below an offset. */
+  void markRecoverableFrom(long offset) {
+    previousStart = offset < state.startOffset() ? OptionalLong.of(offset) : OptionalLong.empty();
   }
 
   /**

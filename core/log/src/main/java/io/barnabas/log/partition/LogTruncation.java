@@ -393,6 +393,7 @@ public final class LogTruncation {
   private void emptyAndRestartAt(long offset, Optional<ByteBuffer> snapshot, Removed removed)
       throws IOException {
     LogState old = segments.state();
+    long oldRecoveryStart = segments.recoveryStartOffset();
     Optional<SetAsideFiles> aside = setAsideAcknowledgedRecords(old, offset, removed);
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
     // A log that ends at offset 0 has nothing to lower in the checkpoints. A mirror restarts
@@ -407,6 +408,7 @@ public final class LogTruncation {
       }
     } catch (NotWrittenException e) {
       segments.publishTruncated(old);
+      segments.markRecoverableFrom(oldRecoveryStart);
       throw e;
     }
     flushes.journal().invalidateAllEntries();
@@ -428,6 +430,7 @@ public final class LogTruncation {
     epochs.clear();
     producers.reset(snapshot);
     segments.publishTruncated(new LogState(List.of(fresh), offset, offset, 0));
+    segments.markRecoverableFrom(offset);
     flushes.completeTruncation(offset);
     if (isNewCopy) {
       log.directory.scheduleCheckpoint();
@@ -452,14 +455,13 @@ public final class LogTruncation {
     // records there would also hide from a tiered leader that they differ from the store's. In
     // that case the start offset is not raised. No offset is used twice, because a tiered leader
     // continues after the store's records.
-    if (start > old.startOffset() && (snapshot.isEmpty() || offset == old.endOffset())) {
-      // Recovery must not use the producer state of the old records once they are gone. It replays
-      // all records of a tiered log that has no snapshot, so a tiered log gets an empty one.
-      boolean needsEmptySnapshot = snapshot.isEmpty() && log.config().isTiered();
-      prepareSnapshots(
-          start, needsEmptySnapshot ? Optional.of(ProducerStates.emptySnapshot()) : snapshot);
+    boolean mayRaise = snapshot.isEmpty() || offset == old.endOffset();
+    if (mayRaise && start > segments.recoveryStartOffset()) {
+      // Recovery must not use the producer state of the old records once they are gone.
+      prepareSnapshots(start, snapshot);
       log.disk.fsyncDirectory(log.folder);
       var _ = segments.raiseStart(start);
+      segments.markRecoverableFrom(start);
     }
   }
 

@@ -73,8 +73,8 @@ public final class ProducerLoader {
   /**
    * The result of loading a log's producer state.
    *
-   * @param snapshot the offset of the snapshot that was used, or the offset at which the replay
-   *     began if there was none
+   * @param snapshot the offset of the snapshot that was used, or the log start offset if there was
+   *     none
    * @param removed whether files were deleted, so that the folder must be fsynced later
    * @param needsFsyncBeforeAppend whether a deleted file described records that are gone. The
    *     folder must then be fsynced before the next append, or a power failure could restore the
@@ -83,9 +83,9 @@ public final class ProducerLoader {
   public record Producers(long snapshot, boolean removed, boolean needsFsyncBeforeAppend) {}
 
   /** Loads the producer state and the transaction indexes when a log is opened. */
-  public Producers open(long replayStartOffset, long logEndOffset) throws IOException {
+  public Producers open(long logStartOffset, long logEndOffset) throws IOException {
     removeOrphanedTransactionIndexes();
-    long from = loadSnapshot(replayStartOffset, logEndOffset);
+    long from = loadSnapshot(logStartOffset, logEndOffset);
     new TransactionIndexLoader(disk, folder, segments).load(from);
     return replayFrom(from, logEndOffset);
   }
@@ -94,17 +94,16 @@ public final class ProducerLoader {
    * Reloads the producer state after a truncation. The transaction indexes are already correct, and
    * are not reloaded.
    */
-  public Producers loadAfterTruncation(long replayStartOffset, long logEndOffset)
-      throws IOException {
-    return replayFrom(loadSnapshot(replayStartOffset, logEndOffset), logEndOffset);
+  public Producers loadAfterTruncation(long logStartOffset, long logEndOffset) throws IOException {
+    return replayFrom(loadSnapshot(logStartOffset, logEndOffset), logEndOffset);
   }
 
   /**
    * Loads the producer state as it was at an earlier batch boundary, without changing any file or
    * index.
    */
-  public void replayTo(long replayStartOffset, long offset) throws IOException {
-    long from = replayStartOffset;
+  public void replayTo(long logStartOffset, long offset) throws IOException {
+    long from = logStartOffset;
     for (Map.Entry<Long, Path> snapshot :
         snapshots.headMap(offset, true).descendingMap().entrySet()) {
       if (snapshot.getKey() >= segments.getFirst().baseOffset
@@ -143,13 +142,13 @@ public final class ProducerLoader {
   }
 
   /**
-   * Loads the newest intact snapshot at or below an offset, and returns its offset, or else {@code
-   * replayStartOffset}. Unusable snapshots are deleted. That includes any from before the first
-   * segment, in which a transaction that has since ended would seem open.
+   * Loads the newest intact snapshot at or below an offset, and returns its offset, or else the log
+   * start offset. Unusable snapshots are deleted. That includes any from before the first segment,
+   * in which a transaction that has since ended would seem open.
    */
-  private long loadSnapshot(long replayStartOffset, long notAbove) throws IOException {
+  private long loadSnapshot(long logStartOffset, long notAbove) throws IOException {
     producers.clear();
-    long from = replayStartOffset;
+    long from = logStartOffset;
     long notBelow = segments.getFirst().baseOffset;
     for (long offset : snapshots.descendingKeySet()) {
       Path snapshot = folder.resolve(Segment.name(offset, ".snapshot"));

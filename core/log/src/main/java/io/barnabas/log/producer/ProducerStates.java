@@ -434,11 +434,6 @@ public final class ProducerStates {
     return ProducerSnapshot.write(producers.all(), era);
   }
 
-  /** Returns a producer snapshot without producers. */
-  public static ByteBuffer emptySnapshot() {
-    return ProducerSnapshot.write(List.of(), 0);
-  }
-
   /**
    * Replaces the state with that of a producer snapshot. Returns false if the snapshot is corrupt.
    */

@@ -150,13 +150,6 @@ final class LogRewrite {
    * @return the log end offset
    */
   long run(FolderListing listing, long minEndOffset) throws IOException {
-    if (!survey.baseOffsets().isEmpty()) {
-      // A repair ignores the segments below the log start offset. They are deleted, because the
-      // next load of a tiered log could read them and fail again.
-      for (long base : listing.segments().headMap(survey.baseOffsets().first()).keySet()) {
-        SegmentFiles.delete(disk, folder, base);
-      }
-    }
     for (long base : listing.indexed()) {
       // An index without its segment would make the next load report the segment as lost.
       if (!listing.segments().containsKey(base)) {
