@@ -107,6 +107,9 @@ public final class LogMove {
   public int copy(PartitionLog log, int maxBytes) throws IOException {
     // Read before the end offsets are compared, so that the next call notices any later truncation.
     long truncationsNow = log.truncationCount();
+    if (!copy.config().equals(log.config())) {
+      copy.updateConfig(log.config());
+    }
     attachToSource(log);
     log.highWatermark().ifPresent(known -> highWatermark = known);
     trimCopyToSource(log);
@@ -244,7 +247,7 @@ public final class LogMove {
       copy.flush();
       trimCopyToSource(log);
       copy.parts().maintenance().makeStartRecoverable();
-      if (endOffset() != log.view().logEndOffset()) {
+      if (!copy.isUsable() || endOffset() != log.view().logEndOffset()) {
         throw new KafkaStorageException("The copy of " + id() + " is not whole");
       }
       target.promoteFutureLog(id());

@@ -8,6 +8,7 @@ import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.log.tiered.Upload;
 import io.barnabas.log.tiered.UploadBacklog;
 import io.barnabas.world.simulated.DiskOperation;
@@ -25,7 +26,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -171,6 +174,7 @@ class TieredLogTest {
   /** A follower takes its start offset from the leader, whose segments may end elsewhere. */
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 9})
+  @Tag("slow")
   void aPowerLossKeepsTheProducersBelowTheLocalStart(int startOffset) {
     for (CrashMode mode : CrashMode.values()) {
       RestartedLog.cutPowerEverywhere(
@@ -253,9 +257,47 @@ class TieredLogTest {
       Samples.fill(log, 3);
       log.deleteRecordsBefore(2);
       log.deleteRecordsBefore(3);
+      assertThat(restarted.disk().exists(snapshotFile(1))).isTrue();
       assertThat(restarted.disk().exists(snapshotFile(2))).as("a needless snapshot").isFalse();
+      Samples.fill(log, 6);
     });
-    restarted.run(TieredLogTest::assertKnowsTheFirstBatch);
+    restarted.run(log -> {
+      // The load has used the newer snapshot at offset 4, which the truncation removes.
+      log.truncateTo(3, 0);
+      assertKnowsTheFirstBatch(log);
+    });
+  }
+
+  @Test
+  void aMoveKeepsTheProducersOfATopicThatBecomesTieredMeanwhile() {
+    restarted.run(log -> {
+      log.updateConfig(Samples.config());
+      fill(log);
+      try (LogDirectory target =
+          LogDirectory.open(
+              RestartedLog.world(log), Path.of("/other"), LogDirectoryOptions.defaults())) {
+        LogMove move = LogMove.begin(log, target);
+        assertThat(move.copy(log, 1 << 20)).isPositive();
+        log.updateConfig(CONFIG);
+        log.deleteRecordsBefore(2);
+        move.finish(log, Samples.directory(log));
+        PartitionLog moved = target.openOrCreate(Samples.ID, CONFIG);
+        assertThat(moved.view().logStartOffset()).isEqualTo(2);
+        assertKnowsTheFirstBatch(moved);
+      }
+    });
+  }
+
+  @Test
+  void aSnapshotIsNotBuiltFromASegmentThatCannotBeReadToItsEnd() {
+    restarted.run(log -> {
+      fillWithoutSnapshots(log);
+      restarted.disk().corrupt(Samples.log(0), Records.SIZE_OFFSET, 0x40);
+      assertThatThrownBy(() -> log.parts().producers().snapshotAt(8))
+          .hasMessageContaining("invalid length");
+      assertThat(startAfterRetention(log, OptionalLong.of(8))).isEqualTo(8);
+      assertThat(restarted.disk().exists(snapshotFile(8))).isFalse();
+    });
   }
 
   @Test

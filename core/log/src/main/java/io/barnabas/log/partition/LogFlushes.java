@@ -128,7 +128,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
 
   /** Returns the checkpointed log start offset, which the log would have after a crash. */
   public long checkpointedStartOffset() {
-    return Math.min(checkpointedStart, segments.state().startOffset());
+    return Math.min(checkpointedStart, segments.recoveryStartOffset());
   }
 
   @Override

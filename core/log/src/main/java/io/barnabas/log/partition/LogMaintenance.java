@@ -187,8 +187,8 @@ public final class LogMaintenance {
 
   /**
    * Writes the producer snapshot for an earlier offset. It gives up if the disk is full or a
-   * segment below that offset is corrupt, because the removal of those segments ends both
-   * conditions. It leaves the reserved space to the checkpoint, without which nothing is removed.
+   * segment below that offset is corrupt, because waiting would keep retention from removing those
+   * segments. It leaves the reserved space to the checkpoint, without which nothing is removed.
    */
   private void saveSnapshotIfPossible(long offset) throws IOException {
     try {
@@ -285,7 +285,10 @@ public final class LogMaintenance {
       // The indexes get no entry of a later batch, because a crash could lose the batch and keep
       // the entry.
       writeIndexes(now.active(), now.endOffset(), now.endOffset(), snapshot);
-      if (recoverableOffset >= 0 && !isSegmentStart(recoverableOffset)) {
+      // A snapshot up to the log start offset may be the only one of the tiered records' producers.
+      boolean coversStart =
+          log.config().isTiered() && recoverableOffset <= segments.state().startOffset();
+      if (recoverableOffset >= 0 && !coversStart && !isSegmentStart(recoverableOffset)) {
         log.disk.delete(snapshotFile(recoverableOffset));
       }
       markCoveredByRecoveryFiles(now);

@@ -115,8 +115,8 @@ public final class LogProducers {
   }
 
   /**
-   * Builds the producer snapshot for an earlier offset, which must be at a batch boundary. It reads
-   * the log's files, and does not block appends.
+   * Builds the producer snapshot of the batches that end below an offset. It reads the log's files,
+   * and does not block appends.
    */
   public ByteBuffer snapshotAt(long offset) throws IOException {
     HeapBudget.Account heap = log.directory.heap().producers().openAccount();

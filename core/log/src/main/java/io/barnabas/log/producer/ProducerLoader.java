@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -99,7 +100,7 @@ public final class ProducerLoader {
   }
 
   /**
-   * Loads the producer state as it was at an earlier batch boundary, without changing any file or
+   * Loads the producer state of the batches that end below an offset, without changing any file or
    * index.
    */
   public void replayTo(long logStartOffset, long offset) throws IOException {
@@ -123,11 +124,23 @@ public final class ProducerLoader {
   }
 
   private void replay(Segment segment, long from, long below) throws IOException {
-    BatchCursor cursor = segment.cursor(segment.positionAtOrBefore(from), segment.size());
-    while (cursor.advance() && cursor.lastOffset() < below) {
+    int sizeBytes = segment.size();
+    int position = segment.positionAtOrBefore(from);
+    long next = Math.max(from, segment.baseOffset);
+    for (BatchCursor cursor = segment.cursor(position, sizeBytes); cursor.advance(); ) {
+      if (cursor.lastOffset() >= below) {
+        return;
+      }
       if (cursor.lastOffset() >= from) {
         applyBatches(segment, cursor);
+        next = cursor.lastOffset() + 1;
       }
+      position = cursor.position() + cursor.size();
+    }
+    if (position < sizeBytes && next < below) {
+      // If the rest were skipped, a transaction whose marker is in it would seem open.
+      throw new CorruptLogException(
+          segment.path(".log"), position, next, below - 1, "has a batch with an invalid length");
     }
   }
 
@@ -166,8 +179,11 @@ public final class ProducerLoader {
       misleading |= offset > notAbove;
     }
     for (long older : snapshots.headMap(from).keySet()) {
-      // A snapshot at the beginning of a segment helps when the log is truncated there.
-      if (segments.stream().noneMatch(s -> s.baseOffset == older)) {
+      // A snapshot at the beginning of a segment helps when the log is truncated there. The last
+      // one up to the log start offset has the producers of the records in tiered storage.
+      boolean coversStart =
+          older >= notBelow && Objects.equals(snapshots.floorKey(logStartOffset), older);
+      if (!coversStart && segments.stream().noneMatch(s -> s.baseOffset == older)) {
         disk.delete(folder.resolve(Segment.name(older, ".snapshot")));
         removed = true;
       }
