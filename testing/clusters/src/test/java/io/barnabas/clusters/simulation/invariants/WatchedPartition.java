@@ -39,9 +39,13 @@ final class WatchedPartition {
     /** It has all committed batches below this offset. */
     long completeEnd;
 
+    /** Its leader epoch when its batches were last compared with the committed ones. */
+    int comparedInEpoch;
+
     Progress(WatchedReplica replica, Loss loss) {
       this.replica = replica;
       this.loss = loss;
+      comparedInEpoch = replica.role().leaderEpoch();
       isExcused = loss != Loss.NONE;
       unreadEnd = loss == Loss.DAMAGE ? Long.MAX_VALUE : 0;
     }
@@ -184,6 +188,8 @@ final class WatchedPartition {
   private void checkAgreement(Progress progress) {
     WatchedReplica replica = progress.replica;
     CommittedLog own = committedIn(replica.role().leaderEpoch());
+    CommittedLog earlier = committedIn(progress.comparedInEpoch);
+    progress.comparedInEpoch = replica.role().leaderEpoch();
     boolean leads = replica.role() instanceof Role.Leader;
     for (StoredBatch batch : replica.stored().from(progress.agreedEnd)) {
       if (batch.lastOffset() >= replica.highWatermark()) {
@@ -196,13 +202,17 @@ final class WatchedPartition {
           || (!leads && committed.stream().anyMatch(each -> each.has(batch)))) {
         continue;
       }
-      Optional<StoredBatch> other = own.overlapping(batch);
+      // Between two looks, a replica can raise its high watermark and then learn of an unclean
+      // election. The new leader need not have those batches.
+      boolean isOlder = batch.header().partitionLeaderEpoch() < own.firstLeaderEpoch();
+      CommittedLog log = !leads && isOlder ? earlier : own;
+      Optional<StoredBatch> other = log.overlapping(batch);
       if (other.isPresent()) {
         throw replica.violation(
             "replicas differ below the high watermark",
             "it has %s, but another had %s".formatted(batch, other.get()));
       }
-      own.add(batch);
+      log.add(batch);
     }
   }
 
