@@ -89,8 +89,8 @@
     <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
     <!-- Set by modules whose tests need more of the JVM than the default. -->
     <test.jvm.args/>
-    <!-- JVMs that test at the same time. -->
-    <test.forks>2</test.forks>
+    <!-- JVMs that run a module's tests at the same time. In the default tier, a second one would mostly load and compile the same classes again. -->
+    <test.forks>1</test.forks>
     <!-- The default tier's JVMs end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- For longer runs. With less inlining, the optimizing compiler does less than half of its work. -->
@@ -105,7 +105,7 @@
     <!-- The tags of tests that the default tier leaves out. -->
     <excludedGroups>slow,soak</excludedGroups>
     <!-- Multiplies the number of seeds of all randomized tests. -->
-    <seeds.scale>0.02</seeds.scale>
+    <seeds.scale>0.01</seeds.scale>
     <seeds.first>0</seeds.first>
     <!-- When a module writes the class path that ErrorProneTest needs. -->
     <analysis.phase>none</analysis.phase>
@@ -462,6 +462,7 @@
       </modules>
       <properties>
         <analysis.phase>process-test-classes</analysis.phase>
+        <test.forks>2</test.forks>
       </properties>
     </profile>
     <!-- The full tier, as -Ptools,full: also slow tests and all seeds. -->

@@ -9,6 +9,10 @@
   </parent>
   <artifactId>barnabas-clusters</artifactId>
   <name>Barnabas: tests of whole clusters</name>
+  <properties>
+    <!-- These tests run last, when no other module uses the second processor. -->
+    <test.forks>2</test.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>

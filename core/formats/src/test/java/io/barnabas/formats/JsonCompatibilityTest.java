@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -278,6 +279,7 @@ class JsonCompatibilityTest {
   }
 
   @Test
+  @Tag("slow")
   void aComparisonEndsAfterALimitedNumberOfSteps() {
     String text = "{'oneOf':[%s]}";
     String alternative = "{OBJECT,Q:['p%s'],P:{'p%<s':%s},CLOSED}";
@@ -291,6 +293,7 @@ class JsonCompatibilityTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {"'required':['%s'] | 500000", "'properties':{'%s':{}} | 49000"})
+  @Tag("slow")
   void comparingALongNameCountsAsManySteps(String keyword, int length) {
     String cases = repeat(1_000_000_000 / length, i -> "{'minItems':%s}".formatted(i + 1));
     String shared = keyword.formatted("x".repeat(length));

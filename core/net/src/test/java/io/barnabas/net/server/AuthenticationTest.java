@@ -47,6 +47,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -426,6 +427,7 @@ class AuthenticationTest {
   }
 
   @Test
+  @Tag("slow")
   void nodesAuthenticateAgainBeforeTheirAuthenticationEnds() {
     simulate(server -> {
       SaslUser bob = new SaslUser("SCRAM-SHA-512", "bob", PASSWORD);

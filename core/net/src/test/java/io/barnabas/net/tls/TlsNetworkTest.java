@@ -243,6 +243,7 @@ class TlsNetworkTest {
     "TLSv1.2, false, 64, 70",
     "TLSv1.3, false, 68, 70"
   })
+  @Tag("slow")
   void aMegabyteTakesFewSystemCalls(String protocol, boolean hasHeap, int writes, int maxReads) {
     withEchoOfMegabyte(
         protocol,

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.apply.Plan;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What applying a file does to the subjects of the schema registry. */
+@Tag("slow")
 class ApplySchemasTest {
   private static final String REQUIRED = ", {name: note, type: string}";
 

@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What applying a file does to topics, users, ACLs and quotas, and what it refuses to do. */
+@Tag("slow")
 class ApplyTest {
   private static final String SHOP =
       """

@@ -22,9 +22,11 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three whole nodes, and a fourth broker, with a balancer that is quick to act. */
+@Tag("slow")
 class BalancerTest {
   private static final long RATE = 500_000;
   private static final int BATCH_BYTES = 100_000;

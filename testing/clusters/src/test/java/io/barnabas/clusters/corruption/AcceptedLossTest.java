@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** No replica has all acknowledged records, and an operator asks for an unclean election. */
+@Tag("slow")
 class AcceptedLossTest {
   private static final int LIMIT_MS = 30_000;
   private static final String FIRST_SEGMENT = "00000000000000000000.log";

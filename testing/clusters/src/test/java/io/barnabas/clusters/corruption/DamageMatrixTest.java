@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * matrix.
  */
 @Tag("seeded")
+@Tag("slow")
 class DamageMatrixTest {
   private static final Logger LOG = LoggerFactory.getLogger(DamageMatrixTest.class);
 

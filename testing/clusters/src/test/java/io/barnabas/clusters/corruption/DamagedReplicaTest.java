@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Bits flip in one copy of a partition. That copy must not lead, and is repaired from the others.
  */
+@Tag("slow")
 class DamagedReplicaTest {
   private static final int NODES = 5;
   private static final int LIMIT_MS = 30_000;
@@ -324,7 +325,6 @@ class DamagedReplicaTest {
    */
   @ParameterizedTest
   @CsvSource({"1, 0, 0", "0, 2, 1", "1, 0, 3", "2, 2, 2"})
-  @Tag("slow")
   void nobodyIsDamagedByWhatNoDiskHadFsynced(int first, int second, int third) {
     run(() -> {
       Cluster it = new Cluster(3, 2);

@@ -14,10 +14,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An unclean election of a corrupt replica must hold against what was under way at that time. */
+@Tag("slow")
 class InterruptedElectionTest {
   private static final long SECOND_NANOS = 1_000_000_000;
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Both replicas of a partition are damaged, but in different places. Every record is intact on one
  * of them, so they must repair each other without a command.
  */
+@Tag("slow")
 class MutualRepairTest {
   private static final List<CrashMode> CRASH_MODES = List.of(CrashMode.values());
 

@@ -10,6 +10,7 @@ import io.barnabas.clusters.fixtures.ClusterVersion;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All replicas lose power, and a disk comes back without records or with a torn end. */
+@Tag("slow")
 class PowerLossTest {
   /** The default of replica.comparison.wait.ms. */
   private static final long COMPARISON_WAIT_MS = 5_000;

@@ -87,6 +87,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void theSameSeedIsTheSameRun() {
     Plan plan = Plan.of(SEEDS.first(), List.of("with=transactions,queues,tiering,mirror,balancer"));
     Outcome first = Features.run(plan);

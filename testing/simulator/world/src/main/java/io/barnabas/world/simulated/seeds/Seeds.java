@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
  */
 public record Seeds(long first, int count, boolean isFullScale) implements Iterable<Long> {
   /** Without Maven, as in an IDE, tests run as in the default tier. */
-  private static final String DEFAULT_SCALE = "0.02";
+  private static final String DEFAULT_SCALE = "0.01";
 
   /** For a test with the tag {@code seeded}, by which CI runs it beside the other tests. */
   public static Seeds scaled(int fullCount) {
