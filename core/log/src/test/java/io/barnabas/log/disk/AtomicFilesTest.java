@@ -16,12 +16,13 @@ class AtomicFilesTest {
   /** The sealing of a segment retries its producer snapshot in this way after a full disk. */
   @Test
   void aFileThatIsWrittenAgainFromTheSameBufferIsWhole() {
-    Path file = Path.of("/data/file");
+    Path directory = Path.of("/data");
+    Path file = directory.resolve("file");
     ByteBuffer content = ByteBuffer.wrap(new byte[] {1, 2, 3});
     RunEnd end =
         new SimulatedWorld(1, SimulationOptions.defaults(), disk)
             .run(() -> {
-              disk.createDirectories(file.getParent());
+              disk.createDirectories(directory);
               AtomicFiles.replace(disk, file, content);
               AtomicFiles.replace(disk, file, content);
               assertThat(disk.content(file)).containsExactly(1, 2, 3);
