@@ -125,10 +125,12 @@ public final class LogMaintenance {
   }
 
   /**
-   * Lets the next checkpoint store the raised start offset of a tiered log. First it writes what
-   * recovery needs to know the producers of the records below that offset.
+   * Prepares a tiered log so that the next checkpoint can store its raised start offset. It fsyncs
+   * the log and writes a producer snapshot, so that recovery still knows the producers of the
+   * records below that offset.
    *
-   * @throws NotWrittenException if too many files are open, so that the earlier offset stays
+   * @throws NotWrittenException if too many files are open. Checkpoints then keep the earlier
+   *     offset
    */
   public void makeStartRecoverable() throws NotWrittenException {
     if (segments.recoveryStartOffset() == segments.state().startOffset()) {
@@ -186,9 +188,10 @@ public final class LogMaintenance {
   }
 
   /**
-   * Writes the producer snapshot for an earlier offset. It gives up if the disk is full or a
-   * segment below that offset is corrupt, because waiting would keep retention from removing those
-   * segments. It leaves the reserved space to the checkpoint, without which nothing is removed.
+   * Writes the producer snapshot for an offset at or below the log start offset. If the disk is
+   * full or an earlier segment is corrupt, it logs a warning instead, so that retention can still
+   * remove segments. It does not use the reserved disk space, because the start offset checkpoint
+   * needs it.
    */
   private void saveSnapshotIfPossible(long offset) throws IOException {
     try {
