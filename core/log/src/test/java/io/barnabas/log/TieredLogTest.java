@@ -11,6 +11,7 @@ import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.log.tiered.Upload;
 import io.barnabas.log.tiered.UploadBacklog;
+import io.barnabas.world.World;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -21,8 +22,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -46,6 +49,14 @@ class TieredLogTest {
   private static void fill(PartitionLog log) throws IOException {
     log.append(Samples.idempotent(5, 0, 0, 1), CLIENT);
     Samples.fill(log, 10);
+  }
+
+  private static void beginTransaction(PartitionLog log) throws IOException {
+    Samples.appendVerified(
+        log,
+        MemoryRecords.withTransactionalRecords(
+                Compression.NONE, 9, (short) 0, 0, new SimpleRecord(1_000, new byte[1]))
+            .buffer());
   }
 
   private static long startAfterRetention(PartitionLog log, OptionalLong tieredEnd)
@@ -80,11 +91,7 @@ class TieredLogTest {
   @Test
   void anUploadHasTheTransactionsThatAreAbortedInLaterSegments() {
     restarted.run(log -> {
-      Samples.appendVerified(
-          log,
-          MemoryRecords.withTransactionalRecords(
-                  Compression.NONE, 9, (short) 0, 0, new SimpleRecord(1_000, new byte[1]))
-              .buffer());
+      beginTransaction(log);
       Samples.fill(log, 10);
       log.endTransaction(new TransactionEnd(9, (short) 0, 0, false, 0), 0);
       try (Upload upload = log.uploads().nextUpload(0, log.lastStableOffset(11)).orElseThrow()) {
@@ -296,8 +303,104 @@ class TieredLogTest {
       assertThatThrownBy(() -> log.parts().producers().snapshotAt(8))
           .hasMessageContaining("invalid length");
       assertThat(startAfterRetention(log, OptionalLong.of(8))).isEqualTo(8);
-      assertThat(restarted.disk().exists(snapshotFile(8))).isFalse();
+      assertThat(restarted.disk().exists(Samples.log(0))).isFalse();
     });
+  }
+
+  /**
+   * Corrupts the length of a transaction's marker, and leaves a batch of producer 5 above the start
+   * offset. Reads begin at the index entry of the start offset, so nothing reports the corruption.
+   */
+  private void corruptBelowTheStart(PartitionLog log) throws IOException {
+    // The marker's timestamp is much later than the records', and must not roll the segment.
+    log.updateConfig(
+        LogConfig.of(
+            Map.of(
+                "segment.bytes", "300",
+                "segment.ms", String.valueOf(Long.MAX_VALUE),
+                "remote.storage.enable", "true",
+                "index.interval.bytes", "100")));
+    beginTransaction(log);
+    long markerPosition = log.sizeBytes();
+    log.endTransaction(new TransactionEnd(9, (short) 0, 0, true, 0), 0);
+    Samples.fill(log, 3);
+    log.append(Samples.idempotent(5, 0, 0, 1), CLIENT);
+    Samples.fill(log, 10);
+    log.sealRolledSegments();
+    log.deleteRecordsBefore(3);
+    restarted.disk().corrupt(Samples.log(0), markerPosition + Records.SIZE_OFFSET, 0x40);
+  }
+
+  @Test
+  void corruptionBelowTheStartDoesNotStopAMove() {
+    restarted.run(log -> {
+      corruptBelowTheStart(log);
+      restarted.move(
+          log,
+          moved -> {
+            assertThat(moved.view().logStartOffset()).isEqualTo(3);
+            assertThat(moved.lastStableOffset(10)).isEqualTo(10);
+            assertThat(moved.view().logEndOffset()).isEqualTo(10);
+            assertKnowsTheFirstBatch(moved);
+          });
+    });
+  }
+
+  @Test
+  void corruptionBelowTheStartDoesNotStopAnUpload() {
+    restarted.run(log -> {
+      corruptBelowTheStart(log);
+      Samples.overwrite(RestartedLog.world(log), snapshotFile(4), "");
+      try (Upload upload = log.uploads().nextUpload(3, 10).orElseThrow()) {
+        assertThat(List.of(upload.baseOffset(), upload.endOffset())).containsExactly(3L, 4L);
+        log.truncateFullyAndStartAt(upload.endOffset(), Optional.of(upload.producers()), 0);
+      }
+      assertThat(log.producers()).as("without the one whose marker is corrupt").hasSize(1);
+      assertKnowsTheFirstBatch(log);
+    });
+  }
+
+  @Test
+  void aMoveRefusesACopyThatItFindsCorruptAtTheEnd() {
+    restarted.run(log -> {
+      fill(log);
+      World world = RestartedLog.world(log);
+      try (LogDirectory target =
+          LogDirectory.open(world, Path.of("/other"), LogDirectoryOptions.defaults())) {
+        LogMove move = LogMove.begin(log, target);
+        while (move.endOffset() < 10) {
+          assertThat(move.copy(log, 150)).isPositive();
+        }
+        // The copy's idle files are closed meanwhile, so that it must open the replaced one.
+        world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+        Path copy = target.listFutureLogs().getFirst().folder();
+        SegmentFiles.deleteSnapshotsBelow(world.disk(), copy, 100);
+        Samples.overwrite(world, copy.resolve(Segment.name(0, ".log")), "other");
+        log.deleteRecordsBefore(8);
+        assertThatThrownBy(() -> move.finish(log, Samples.directory(log)))
+            .hasMessageContaining("is not whole");
+        assertThat(move.canContinue()).isFalse();
+        move.cancel();
+        assertThat(Samples.valuesOf(log)).isEqualTo(Samples.expected(8, 10));
+      }
+    });
+  }
+
+  @Test
+  void aRefusedRestartDoesNotCheckpointAStartWithoutItsSnapshot() {
+    restarted.run(log -> {
+      fillWithoutSnapshots(log);
+      log.raiseStartOffset(6);
+      restarted
+          .disk()
+          .refuseAlways(DiskOperation.APPEND, it -> it.toString().contains("checkpoint"));
+      assertThatThrownBy(() -> log.truncateFullyAndStartAt(100, 0))
+          .hasMessageContaining("cannot be truncated");
+      restarted.disk().heal();
+      log.parts().context().directory.checkpoint();
+      assertThat(log.checkpointedStartOffset()).isZero();
+    });
+    restarted.run(TieredLogTest::assertKnowsTheFirstBatch);
   }
 
   @Test
@@ -317,11 +420,14 @@ class TieredLogTest {
   @Test
   void aFullDiskDoesNotDelayTheRemovalOfUploadedSegments() {
     restarted.run(log -> {
+      // The reserve is written a few seconds after the directory is opened.
+      RestartedLog.world(log).threads().sleep(TimeUnit.SECONDS.toNanos(10));
       fillWithoutSnapshots(log);
       restarted.disk().refuseAlways(DiskOperation.APPEND, it -> it.toString().contains("snapshot"));
       assertThat(startAfterRetention(log, OptionalLong.of(8))).isEqualTo(8);
       assertThat(restarted.disk().exists(snapshotFile(8))).isFalse();
       assertThat(restarted.disk().exists(Samples.log(4))).isFalse();
+      assertThat(restarted.disk().exists(Samples.DIRECTORY.resolve("reserve"))).isTrue();
       restarted.disk().heal();
     });
   }

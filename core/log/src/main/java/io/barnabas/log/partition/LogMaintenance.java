@@ -3,7 +3,6 @@ package io.barnabas.log.partition;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.ReservedSpace;
 import io.barnabas.log.producer.ProducerStates;
-import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.world.Disk;
 import java.io.IOException;
@@ -189,15 +188,14 @@ public final class LogMaintenance {
 
   /**
    * Writes the producer snapshot for an offset at or below the log start offset. If the disk is
-   * full or an earlier segment is corrupt, it logs a warning instead, so that retention can still
-   * remove segments. It does not use the reserved disk space, because the start offset checkpoint
-   * needs it.
+   * full, it logs a warning instead, so that retention can still remove segments. It does not use
+   * the reserved disk space, because the start offset checkpoint needs it.
    */
   private void saveSnapshotIfPossible(long offset) throws IOException {
     try {
       transactions.saveIndexesWithFiles(Map.of(snapshotFile(offset), producers.snapshotAt(offset)));
-    } catch (NotWrittenException | CorruptLogException e) {
-      if (e instanceof NotWrittenException refused && !ReservedSpace.isForLackOfSpace(refused)) {
+    } catch (NotWrittenException e) {
+      if (!ReservedSpace.isForLackOfSpace(e)) {
         throw e;
       }
       LOG.warn("{} may forget the producers of its uploaded records: {}", log.id, e.getMessage());

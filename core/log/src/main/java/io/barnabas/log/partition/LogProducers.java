@@ -126,7 +126,7 @@ public final class LogProducers {
       ProducerStates earlier = new ProducerStates(heap, log.id.topicPartition().toString());
       new ProducerLoader(
               log.disk, log.folder, log.disk.list(log.folder), earlier, now.segments(), log.nowMs())
-          .replayTo(segments.recoveryStartOffset(), offset);
+          .replayTo(segments.recoveryStartOffset(), now.startOffset(), offset);
       return earlier.snapshot();
     } finally {
       log.maintenance.unlock();

@@ -101,10 +101,14 @@ public final class ProducerLoader {
 
   /**
    * Loads the producer state of the batches that end below an offset, without changing any file or
-   * index.
+   * index. If a batch below the log start offset is corrupt, the state has only the producers of
+   * the batches from that offset on, because nothing repairs such a batch.
+   *
+   * @param firstOffset where to begin if there is no snapshot, at or below the log start offset
+   * @throws CorruptLogException if the batches from the log start offset on cannot be read
    */
-  public void replayTo(long logStartOffset, long offset) throws IOException {
-    long from = logStartOffset;
+  public void replayTo(long firstOffset, long logStartOffset, long offset) throws IOException {
+    long from = firstOffset;
     for (Map.Entry<Long, Path> snapshot :
         snapshots.headMap(offset, true).descendingMap().entrySet()) {
       if (snapshot.getKey() >= segments.getFirst().baseOffset
@@ -114,11 +118,24 @@ public final class ProducerLoader {
       }
       producers.clear();
     }
+    try {
+      replay(from, offset);
+    } catch (CorruptLogException e) {
+      if (from >= logStartOffset) {
+        throw e;
+      }
+      producers.clear();
+      replay(logStartOffset, offset);
+      LOG.warn("A producer snapshot omits the records below the log start: {}", e.getMessage());
+    }
+  }
+
+  private void replay(long from, long below) throws IOException {
     for (int i = 0;
-        i < segments.size() && from < offset && segments.get(i).baseOffset < offset;
+        i < segments.size() && from < below && segments.get(i).baseOffset < below;
         i++) {
       if (i == segments.size() - 1 || segments.get(i + 1).baseOffset > from) {
-        replay(segments.get(i), from, offset);
+        replay(segments.get(i), from, below);
       }
     }
   }
