@@ -12,12 +12,15 @@ import static io.barnabas.log.Samples.open;
 import static io.barnabas.log.Samples.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.world.Threads;
+import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -27,9 +30,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.record.internal.Records;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log notices flipped bits in its records. */
@@ -63,6 +69,99 @@ class VerificationTest {
       next = after;
     }
     return next;
+  }
+
+  /**
+   * Runs a step on an open log in which the batch of offset 5 has just become corrupt, long after
+   * it was written and before the next scrub.
+   */
+  private static void withCorruptHeader(int byteOfHeader, int mask, RestartedLog.Step step) {
+    run(machine -> {
+      try (LogDirectory logs = open(machine)) {
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        for (int offset = 0; offset < RECORDS; offset++) {
+          log.append(batch(Compression.NONE, 1_000 + offset, "value-" + offset), CLIENT);
+        }
+        Samples.flushed(log);
+        log.sealRolledSegments();
+        machine.disk().corrupt(log(4), 75 + byteOfHeader, mask);
+        // Concurrent readers overlap only if reads take time.
+        machine.disk().hang(new DelayRange(1_000_000, 1_000_000), log(4)::equals);
+        step.run(log);
+      }
+    });
+  }
+
+  /**
+   * The cases are a higher and a lower base offset, and a length that is too long and too short.
+   */
+  @ParameterizedTest
+  @CsvSource({"0, 1", "7, 8", "7, 1", "8, 64", "11, 32"})
+  void aReadDoesNotSkipABatchWithACorruptHeader(int byteOfHeader, int mask) {
+    withCorruptHeader(
+        byteOfHeader,
+        mask,
+        log -> {
+          assertThatThrownBy(() -> log.read(5, RECORDS, 1 << 20, true))
+              .isInstanceOf(KafkaStorageException.class);
+          assertThat(log.isUsable()).isFalse();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"delete", "compact"})
+  void noneOfTwoConcurrentReadsSkipsTheRestOfASegment(String cleanupPolicy) {
+    withCorruptHeader(
+        Records.SIZE_OFFSET,
+        0x40,
+        log -> {
+          log.updateConfig(Samples.config("cleanup.policy", cleanupPolicy));
+          Threads threads = RestartedLog.world(log).threads();
+          List<Throwable> failures = new ArrayList<>();
+          Runnable reader = () -> failures.add(catchThrowable(() -> log.read(6, RECORDS, 1, true)));
+          var _ = threads.startPlatform("first", reader);
+          var _ = threads.startPlatform("second", reader);
+          threads.sleep(TimeUnit.SECONDS.toNanos(1));
+          assertThat(failures).hasSize(2).allMatch(KafkaStorageException.class::isInstance);
+        });
+  }
+
+  /** The length in the last case is wrong, but ends within the segment. */
+  @ParameterizedTest
+  @CsvSource({"5, 8, 64", "7, 8, 64", "6, 11, 64"})
+  void aSearchByTimeDoesNotSkipTheRestOfASegmentAfterACorruptLength(
+      int offset, int byteOfHeader, int mask) {
+    withCorruptHeader(
+        byteOfHeader,
+        mask,
+        log -> {
+          assertThatThrownBy(() -> log.offsetForTimestamp(1_000 + offset))
+              .isInstanceOf(KafkaStorageException.class);
+          assertThat(log.isUsable()).isFalse();
+        });
+  }
+
+  @Test
+  void aSearchForTheGreatestTimestampDoesNotStopAtACorruptLength() {
+    withCorruptHeader(
+        Records.SIZE_OFFSET,
+        0x40,
+        log ->
+            assertThatThrownBy(() -> log.maxTimestamp(7))
+                .isInstanceOf(KafkaStorageException.class));
+  }
+
+  @Test
+  void aMoveDoesNotSkipTheRestOfASegmentAfterACorruptLength() {
+    withCorruptHeader(
+        Records.SIZE_OFFSET,
+        0x40,
+        log -> {
+          log.deleteRecordsBefore(6);
+          assertThatThrownBy(() -> new RestartedLog(CONFIG).move(log, _ -> {}))
+              .isInstanceOf(KafkaStorageException.class);
+          assertThat(log.isUsable()).isFalse();
+        });
   }
 
   @ParameterizedTest

@@ -70,6 +70,11 @@ public final class BatchCursor {
     return true;
   }
 
+  /** Returns whether no bytes of the range follow the current batch. */
+  public boolean isAtEnd() {
+    return next == end;
+  }
+
   private void readChunk(int from, int bytes) throws IOException {
     int count = Math.min(bytes, end - from);
     if (chunk.capacity() < count) {

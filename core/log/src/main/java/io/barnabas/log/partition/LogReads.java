@@ -375,9 +375,13 @@ public final class LogReads {
     Segment segment = now.segments().get(index);
     int end = now.bytesOf(index);
     BatchCursor first = segment.findBatch(from, end);
-    if (first == null || first.baseOffset() >= upTo) {
+    // A compacted log has many gaps, so it is verified only if the read would skip the segment.
+    long expectedBelow = log.config().isCompacted() ? upTo : Math.max(from, segment.baseOffset) + 1;
+    if (first == null || first.baseOffset() >= expectedBelow) {
       int looked = first == null ? end : first.position() + first.size();
-      verification.verifyBeforeFirstRead(segment, from, looked, end);
+      verification.verifyForReader(segment, from, looked, end);
+    }
+    if (first == null || first.baseOffset() >= upTo) {
       return new FoundBatches(new FileRegion(segment.file.unwatched(), 0, 0), false);
     }
     int start = first.position();

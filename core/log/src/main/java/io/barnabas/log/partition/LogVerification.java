@@ -128,15 +128,26 @@ public final class LogVerification {
    */
   void verifyBeforeFirstRead(Segment segment, long fromOffset, int stop, int end)
       throws CorruptLogException {
-    if (segment.unverified.isEmpty()) {
-      return;
+    if (!segment.unverified.isEmpty()
+        && segment.unverified.hasUnverifiedIn(segment.positionAtOrBefore(fromOffset), stop)) {
+      verifyForReader(segment, fromOffset, stop, end);
     }
+  }
+
+  /**
+   * Verifies the batches that a reader has searched, even if they were verified before. A reader
+   * calls this before it skips offsets, because a corrupt header looks like a gap that compaction
+   * has left. The parameters are those of {@link #verifyBeforeFirstRead}.
+   */
+  void verifyForReader(Segment segment, long fromOffset, int stop, int end)
+      throws CorruptLogException {
     int start = segment.positionAtOrBefore(fromOffset);
-    if (segment.unverified.hasUnverifiedIn(start, stop)
-        && verifyRange(segment, start, end, segment.baseOffset, stop - start).problem != null) {
+    if (verifyRange(segment, start, end, segment.baseOffset, stop - start).problem != null) {
       // This finds nothing if the segment was truncated or removed meanwhile, which the reader then
       // notices itself.
       var _ = verify(segment.baseOffset, Integer.MAX_VALUE);
+      // It also finds nothing if another reader has just marked the log as corrupt.
+      lifecycle.checkNotCorrupt();
     }
   }
 

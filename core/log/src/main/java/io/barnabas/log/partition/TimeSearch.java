@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /** Finds records by their timestamps. */
 public final class TimeSearch {
@@ -107,6 +108,9 @@ public final class TimeSearch {
       }
       more = cursor.advance();
     }
+    if (!more) {
+      verifyUnlessAtEnd(segment, from, cursor);
+    }
     return found;
   }
 
@@ -150,7 +154,16 @@ public final class TimeSearch {
       more = cursor.advance();
     }
     verification.verifyBeforeFirstRead(segment, start, segment.size(), segment.size());
+    verifyUnlessAtEnd(segment, start, cursor);
     return Optional.empty();
+  }
+
+  /** Verifies a segment from an offset on if a corrupt length may have ended its search early. */
+  private void verifyUnlessAtEnd(Segment segment, long fromOffset, @Nullable BatchCursor cursor)
+      throws CorruptLogException {
+    if (cursor == null || !cursor.isAtEnd()) {
+      verification.verifyForReader(segment, fromOffset, segment.size(), segment.size());
+    }
   }
 
   private static Optional<Integer> epoch(RecordBatch batch) {
