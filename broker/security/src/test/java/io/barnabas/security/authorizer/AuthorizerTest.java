@@ -135,8 +135,17 @@ class AuthorizerTest {
     "2001:db8::/32, 2001:db8:0:0:0:0:0:7, true",
     "2001:db8::/32, 10.1.2.3, false",
     "not/a host, 10.1.2.3, false",
+    "2001:db8::1, 2001:db8:0:0:0:0:0:1, true",
+    "2001:0DB8::1, 2001:db8:0:0:0:0:0:1, true",
+    "2001:db8::2, 2001:db8:0:0:0:0:0:1, false",
+    "::ffff:10.1.2.3, 10.1.2.3, true",
+    "fe80::1, fe80:0:0:0:0:0:0:1%7, true",
+    "fe80::1%7, fe80:0:0:0:0:0:0:1%7, true",
+    "fe80::1%8, fe80:0:0:0:0:0:0:1%7, false",
+    "fe80::/10, fe80:0:0:0:0:0:0:1%nic7, true",
+    "10.1, 10.0.0.1, false",
   })
-  void hostsMayBeRanges(String host, String address, boolean includes) {
+  void hostsAreComparedAsAddressesAndRanges(String host, String address, boolean includes) {
     assertThat(HostPatterns.includes(host, address)).isEqualTo(includes);
   }
 

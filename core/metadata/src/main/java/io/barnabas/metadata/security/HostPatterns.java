@@ -2,6 +2,7 @@ package io.barnabas.metadata.security;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
@@ -11,6 +12,12 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  */
 public final class HostPatterns {
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}");
+
+  /**
+   * Four decimal numbers without leading zeros. The JDK also reads 10.1 and 010.0.0.1, whose
+   * meanings differ between programs.
+   */
+  private static final Pattern IPV4 = Pattern.compile("((0|[1-9][0-9]*)[.]){3}(0|[1-9][0-9]*)");
 
   private static final String ALL = "*";
 
@@ -25,11 +32,38 @@ public final class HostPatterns {
   }
 
   private static boolean isAddress(String text) {
-    try {
-      return InetAddress.ofLiteral(text) != null;
-    } catch (IllegalArgumentException e) {
-      return false;
+    return canonical(text).isPresent();
+  }
+
+  /**
+   * Returns an IP address as a node prints the addresses of its clients, such as 0:0:0:0:0:0:0:1
+   * for ::1; empty if the text is no address. The zone of an IPv6 address is kept as it is.
+   */
+  public static Optional<String> canonical(String text) {
+    if (text.indexOf(':') < 0 && !IPV4.matcher(text).matches()) {
+      return Optional.empty();
     }
+    String address = withoutZone(text);
+    try {
+      return Optional.of(
+          InetAddress.ofLiteral(address).getHostAddress() + text.substring(address.length()));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Removes a zone such as %eth0, which the JDK would look up among the machine's interfaces. */
+  private static String withoutZone(String address) {
+    int percent = address.indexOf('%');
+    return percent < 0 ? address : address.substring(0, percent);
+  }
+
+  /**
+   * Returns whether the host of an ACL is *, an IP address or a range, and so can match clients.
+   */
+  public static boolean isWellFormed(String host) {
+    String address = host.split("/", 2)[0];
+    return host.equals(ALL) || (isAddress(address) && includes(host, canonical(address).get()));
   }
 
   /**
@@ -64,10 +98,24 @@ public final class HostPatterns {
    * Returns whether the host of an ACL matches a client's address.
    *
    * @param host * for all, an address, or a range such as 10.0.0.0/8
-   * @param address the client's IP address, as text
+   * @param address the client's IP address, in its {@link #canonical} form
    */
   public static boolean includes(String host, String address) {
-    return host.equals(ALL) || host.equals(address) || isInRange(host, address);
+    return host.equals(ALL)
+        || host.equals(address)
+        || isInRange(host, address)
+        || isOtherSpelling(host, address);
+  }
+
+  /**
+   * Only an IPv6 address has several spellings, so other hosts are not parsed for each request. A
+   * host without a zone matches its address in every zone.
+   */
+  private static boolean isOtherSpelling(String host, String address) {
+    return host.indexOf(':') >= 0
+        && canonical(host)
+            .filter(it -> it.equals(address) || it.equals(withoutZone(address)))
+            .isPresent();
   }
 
   private static boolean isInRange(String range, String address) {
@@ -77,7 +125,7 @@ public final class HostPatterns {
     }
     try {
       byte[] begin = InetAddress.ofLiteral(range.substring(0, slash)).getAddress();
-      byte[] asked = InetAddress.ofLiteral(address).getAddress();
+      byte[] asked = InetAddress.ofLiteral(withoutZone(address)).getAddress();
       int bits = Integer.parseInt(range.substring(slash + 1));
       return begin.length == asked.length
           && bits >= 0
