@@ -28,13 +28,17 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param isEnforced whether an authorizer is configured; without one, all requests are allowed
  * @param hasPlugin whether an authorizer plug-in decides, whose verdicts do not follow from the
  *     ACLs
+ * @param hasPrincipalBuilder whether a plug-in builds the principals of a listener, which may then
+ *     have other types than User
  */
-public record AclRules(Authorizer authorizer, boolean isEnforced, boolean hasPlugin) {
+public record AclRules(
+    Authorizer authorizer, boolean isEnforced, boolean hasPlugin, boolean hasPrincipalBuilder) {
   /**
    * The rules assumed if a broker's settings cannot be read: ACLs enforced, and no super users.
    * Only a broker with an authorizer refuses to show its settings.
    */
-  public static final AclRules STRICT = new AclRules(new Authorizer(Set.of(), false), true, false);
+  public static final AclRules STRICT =
+      new AclRules(new Authorizer(Set.of(), false), true, false, false);
 
   static AclRules read(Admin admin) {
     Node node = Blocking.await(admin.describeCluster().nodes()).iterator().next();
@@ -48,7 +52,13 @@ public record AclRules(Authorizer authorizer, boolean isEnforced, boolean hasPlu
                 .collect(Collectors.toSet()),
             Boolean.parseBoolean(value(settings, "allow.everyone.if.no.acl.found")));
     String className = value(settings, "authorizer.class.name");
-    return new AclRules(authorizer, !className.isEmpty(), Authorizer.isPlugin(className));
+    boolean hasPrincipalBuilder =
+        settings.entries().stream()
+            .filter(entry -> entry.name().endsWith("principal.builder.class"))
+            .map(entry -> value(settings, entry.name()))
+            .anyMatch(name -> !name.isEmpty() && !name.endsWith(".DefaultKafkaPrincipalBuilder"));
+    return new AclRules(
+        authorizer, !className.isEmpty(), Authorizer.isPlugin(className), hasPrincipalBuilder);
   }
 
   /**

@@ -33,7 +33,7 @@ class AclChangeTest {
 
   private static AclEffect effect(
       boolean isOpen, List<Acl> before, List<Acl> create, List<Acl> delete) {
-    AclRules rules = new AclRules(new Authorizer(Set.of("User:root"), isOpen), true, false);
+    AclRules rules = new AclRules(new Authorizer(Set.of("User:root"), isOpen), true, false, false);
     return AclChange.of(create, delete)
         .effect(
             new LinkedHashSet<>(before.stream().map(Acl::binding).toList()),
