@@ -3,14 +3,12 @@ package io.barnabas.admin.config;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Brokers;
-import io.barnabas.admin.units.Sizes;
-import io.barnabas.admin.units.Times;
+import io.barnabas.admin.units.SettingUnits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -55,20 +53,13 @@ public record ResourceSettings(ConfigResource resource, String owner) {
   /**
    * Converts values with units to the plain numbers that nodes accept: 7d to milliseconds, and
    * 10MiB to bytes.
+   *
+   * @throws io.barnabas.admin.InvalidArgumentException if a unit is ambiguous or unknown
    */
   public static Map<String, String> convertUnits(Map<String, String> written) {
     Map<String, String> settings = new LinkedHashMap<>(written);
-    settings.replaceAll(ResourceSettings::convertUnits);
+    settings.replaceAll(SettingUnits::parse);
     return settings;
-  }
-
-  private static String convertUnits(String name, String value) {
-    if (name.endsWith(".ms")) {
-      return Times.duration(value).map(time -> "" + time.toMillis()).orElse(value);
-    }
-    OptionalLong bytes =
-        name.matches(".*[.](bytes([.].*)?|size|rate)") ? Sizes.parse(value) : OptionalLong.empty();
-    return bytes.isPresent() ? Long.toString(bytes.getAsLong()) : value;
   }
 
   /** Warnings about a retention of less than ten seconds that was written without a unit. */

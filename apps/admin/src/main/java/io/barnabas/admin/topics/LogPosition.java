@@ -1,6 +1,7 @@
 package io.barnabas.admin.topics;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Durations;
 import io.barnabas.admin.units.Times;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -58,8 +59,9 @@ public sealed interface LogPosition {
 
   /**
    * Parses the user's text: {@code beginning}, {@code end}, an offset, a negative number of
-   * records, a date or time (of this machine's zone if it names none), or a duration. Kafka's words
-   * {@code earliest} and {@code latest} mean the beginning and the end.
+   * records, a date or time (of this machine's zone if it names none), @ with epoch milliseconds,
+   * or a duration. Kafka's words {@code earliest} and {@code latest} mean the beginning and the
+   * end.
    *
    * @throws InvalidArgumentException if it is none of these
    */
@@ -74,13 +76,14 @@ public sealed interface LogPosition {
       long number = Long.parseLong(text);
       return text.startsWith("-") ? new BeforeEnd(-number) : new Offset(number);
     }
-    return Times.parse(text)
-        .<LogPosition>map(instant -> new Time(instant.toEpochMilli()))
-        .or(() -> Times.duration(text).map(Since::new))
+    return Times.parseMs(text)
+        .<LogPosition>map(Time::new)
+        .or(() -> Durations.tryParse(text).filter(Duration::isPositive).map(Since::new))
         .orElseThrow(() ->
             new InvalidArgumentException(
                 "'%s' is not a position in a log: say beginning, end, an offset,".formatted(text)
-                    + " -N for the last N records, a time such as 2026-11-21T13:00:00Z,"
-                    + " or a duration such as 1h30m or 7d."));
+                    + " -N for the last N records, a time such as 2026-11-21T13:00:00Z or"
+                    + " @1795266000000, or a duration. "
+                    + Durations.UNITS));
   }
 }

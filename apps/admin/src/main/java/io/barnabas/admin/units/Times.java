@@ -5,13 +5,14 @@ import static java.time.temporal.ChronoUnit.HOURS;
 import static java.time.temporal.ChronoUnit.MINUTES;
 import static java.time.temporal.ChronoUnit.SECONDS;
 
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.world.AdminWorld;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -19,28 +20,56 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Parses and formats times and durations, and reads the clock that a simulation can replace. */
+/** Parses times, formats durations, and reads the clock that a simulation can replace. */
 public final class Times {
   private Times() {}
 
-  /** Parses a date or time, by default in this machine's zone; empty if the text is neither. */
-  public static Optional<Instant> parse(String text) {
+  /**
+   * Parses a date or time, by default in this machine's zone, or epoch milliseconds after an @. The
+   * result is in epoch milliseconds, and empty if the text is no time. A time before 1970 gives 0,
+   * because negative timestamps have special meanings in Kafka's protocol.
+   *
+   * @throws InvalidArgumentException if the text may mean more than one time
+   */
+  public static Optional<Long> parseMs(String text) {
+    if (text.matches("@[0-9]{1,18}")) {
+      return Optional.of(epochMs(Long.parseLong(text.substring(1))));
+    }
     return tryParse(text, t -> OffsetDateTime.parse(t).toInstant())
-        .or(() -> tryParse(text, t -> LocalDateTime.parse(t).atZone(zone()).toInstant()))
-        .or(() -> tryParse(text, t -> LocalDate.parse(t).atStartOfDay(zone()).toInstant()));
+        .or(() -> tryParse(text, t -> inZone(LocalDateTime.parse(t), zone())))
+        .or(() -> tryParse(text, t -> LocalDate.parse(t).atStartOfDay(zone()).toInstant()))
+        .filter(time -> time.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE)))
+        .map(time -> time.isBefore(Instant.EPOCH) ? 0 : time.toEpochMilli());
   }
 
-  /**
-   * Parses a duration such as 30m, 1h30m, 7d or PT1H30M; empty unless the text is a positive
-   * duration.
-   */
-  public static Optional<Duration> duration(String text) {
-    int days = text.indexOf('d') + 1;
-    String time = days == text.length() ? "" : "T" + text.substring(days);
-    return tryParse("P" + text.substring(0, days) + time, Duration::parse)
-        .or(() -> tryParse(text, Duration::parse))
-        .filter(Duration::isPositive)
-        .filter(duration -> duration.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0);
+  /** Whether a number, taken as epoch milliseconds, is a time between the years 1973 and 2286. */
+  public static boolean isPlausibleMs(long number) {
+    return number >= 100_000_000_000L && number < 10_000_000_000_000L;
+  }
+
+  /** Other programs write seconds or microseconds after an @, which would be far off here. */
+  private static long epochMs(long number) {
+    if (!isPlausibleMs(number)) {
+      throw new InvalidArgumentException(
+          ("@%s would be %s. After an @, write milliseconds since 1970, which have 13 digits"
+                  + " today, or write a time such as 2026-11-21T13:00:00Z.")
+              .formatted(number, Amounts.time(number)));
+    }
+    return number;
+  }
+
+  static Instant inZone(LocalDateTime time, ZoneId zone) {
+    List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
+    if (offsets.size() != 1) {
+      throw new InvalidArgumentException(
+          "%s %s in the zone %s, because the clocks change. Add an offset, as in %s."
+              .formatted(
+                  time,
+                  offsets.isEmpty() ? "does not occur" : "occurs twice",
+                  zone,
+                  time.atZone(zone).toOffsetDateTime()));
+    }
+    return time.toInstant(offsets.getFirst());
   }
 
   /** A duration in its largest whole unit, such as 7d, 90m or 500 ms. */

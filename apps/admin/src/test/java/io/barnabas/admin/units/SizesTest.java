@@ -16,7 +16,7 @@ class SizesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "0", "-1", "fast", "20MB", "1.5MiB", "9999999999999999999"})
+  @ValueSource(strings = {"", "0", "-1", "fast", "20Mib", "1.5", "0.1KiB", "9999999999999999999"})
   void malformedRatesAreRefused(String text) {
     assertThatThrownBy(() -> Sizes.parseRate(text))
         .isInstanceOf(InvalidArgumentException.class)

@@ -8,11 +8,11 @@ import io.barnabas.admin.events.EventFilter;
 import io.barnabas.admin.events.EventList;
 import io.barnabas.admin.events.EventSubject;
 import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.units.Durations;
 import io.barnabas.admin.units.Times;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -135,15 +135,12 @@ public final class EventsCommand extends ClientCommand {
       return OptionalLong.empty();
     }
     return OptionalLong.of(
-        Times.parse(text)
-            .filter(time -> time.isAfter(Instant.EPOCH))
-            .filter(time -> time.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE)))
-            .map(Instant::toEpochMilli)
-            .or(() -> Times.duration(text).map(age -> Times.nowMs() - age.toMillis()))
+        Times.parseMs(text)
+            .or(() ->
+                Durations.tryParse(text).map(age -> Math.max(0, Times.nowMs() - age.toMillis())))
             .orElseThrow(() ->
                 new InvalidArgumentException(
-                    ("'%s' is not a time such as 2026-11-21T13:00:00Z, or a duration"
-                            + " such as 1h30m.")
-                        .formatted(text))));
+                    "'%s' is not a time such as 2026-11-21T13:00:00Z, or a duration. %s"
+                        .formatted(text, Durations.UNITS))));
   }
 }

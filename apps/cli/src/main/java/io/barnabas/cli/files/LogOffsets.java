@@ -13,7 +13,6 @@ import io.barnabas.log.inspect.RecordPosition;
 import io.barnabas.log.inspect.SegmentSummary;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -208,8 +207,7 @@ final class LogOffsets extends FilesCommand {
     if (text.matches("[0-9]{1,18}")) {
       return Long.parseLong(text);
     }
-    return Times.parse(text)
-        .map(Instant::toEpochMilli)
+    return Times.parseMs(text)
         .orElseThrow(() ->
             new InvalidArgumentException(
                 "'%s' is not a time: use a form such as 2026-11-21T13:00:00Z.".formatted(text)));

@@ -9,7 +9,7 @@ import io.barnabas.admin.mirror.Mirrors;
 import io.barnabas.admin.mirror.Promotion;
 import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.admin.units.Times;
+import io.barnabas.admin.units.Durations;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
@@ -85,10 +85,7 @@ final class PromoteCommand extends MirrorCommand.Named {
       cancel(mirror, reports, out);
       return;
     }
-    Duration limit =
-        Times.duration(timeout)
-            .orElseThrow(
-                () -> new InvalidArgumentException("The option --timeout is like 90s or 10m."));
+    Duration limit = Durations.parse("--timeout", timeout);
     if (keepsOffsets && (restoresOffsets || !isForced)) {
       throw new InvalidArgumentException(
           "The option --keep-offsets needs --force, and excludes --restore-offsets.");

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Durations;
 import io.barnabas.admin.units.Times;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
@@ -55,9 +56,7 @@ final class BucketRestore {
   private String timeout = "10m";
 
   void run(Admin admin, Reports reports, Output out) {
-    Duration limit =
-        Times.duration(timeout)
-            .orElseThrow(() -> new AdminException("--timeout takes a time such as 90s or 10m."));
+    Duration limit = Durations.parse("--timeout", timeout);
     RestoreReport before = firstReport(reports);
     if (!execute) {
       List<Source> shown = name.isPresent() ? List.of(choose(before.sources())) : before.sources();

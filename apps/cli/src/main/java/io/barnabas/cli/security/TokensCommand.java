@@ -1,9 +1,8 @@
 package io.barnabas.cli.security;
 
-import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.security.Tokens;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.admin.units.Times;
+import io.barnabas.admin.units.Durations;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.CommandGroup;
@@ -53,10 +52,8 @@ public final class TokensCommand extends CommandGroup {
 
     @Override
     protected void run(Admin admin, Output out) {
-      Optional<Duration> most = Optional.ofNullable(lifetime).flatMap(Times::duration);
-      if (lifetime != null && most.isEmpty()) {
-        throw new InvalidArgumentException("--lifetime is not like 12h or 2d.");
-      }
+      Optional<Duration> most =
+          Optional.ofNullable(lifetime).map(text -> Durations.parse("--lifetime", text));
       Tokens.Created created = Tokens.create(admin, Optional.ofNullable(owner), renewers, most);
       out.show(
           created,

@@ -5,6 +5,7 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.client.Responses;
+import io.barnabas.admin.units.Durations;
 import io.barnabas.admin.units.Times;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.text.Output;
@@ -49,9 +50,7 @@ final class RelistCommand extends ClientCommand.WithReports {
 
   @Override
   protected void run(Admin admin, Reports reports, Output out) {
-    Duration limit =
-        Times.duration(timeout)
-            .orElseThrow(() -> new AdminException("--timeout takes a time such as 90s or 10m."));
+    Duration limit = Durations.parse("--timeout", timeout);
     List<Outcome> outcomes = await(reports, limit);
     Table table = new Table("TOPIC", ">PARTITION", ">SEGMENTS LISTED", ">START", "OLDER SEGMENTS");
     for (Outcome each : outcomes) {
