@@ -812,7 +812,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   /**
    * Closes idle files and tidies set-aside folders. It also applies retention ahead of the regular
-   * check to tiered logs and, on a full disk, to logs with deleted records.
+   * check to tiered logs and, on a full disk, to logs with deleted records. Then it rolls the
+   * segments that are due for upload or compaction.
    */
   private void closeIdleFilesAndFreeSpace() throws IOException {
     services.openFiles().closeIdle();
@@ -835,7 +836,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
           }
         });
     applyRetention(due, /* rollsForUpload= */ false);
-    runOnEachLog(tiered, log -> log.parts().retention().rollIfIdle(retentionCheckIntervalMs));
+    runOnEachLog(
+        logs.all().stream()
+            .filter(log -> log.config().isTiered() || log.config().hasCompactionDeadline())
+            .toList(),
+        log -> log.parts().retention().rollIfDue(retentionCheckIntervalMs));
   }
 
   /**

@@ -41,8 +41,6 @@ final class RetentionAnalysis {
 
   PartitionRetention report(long untilCheckMs) {
     Segment active = state.segments().getLast();
-    long activeSinceMs =
-        active.firstTimestamp() >= 0 ? active.firstTimestamp() : active.createdMs();
     long oldestMs = state.segments().getFirst().maxTimestamp();
     boolean expires = hasDeletePolicy() && config.retentionMs() >= 0 && oldestMs >= 0;
     return new PartitionRetention(
@@ -65,7 +63,7 @@ final class RetentionAnalysis {
         state.activeBytes() == 0
             ? OptionalLong.empty()
             : OptionalLong.of(
-                saturatedAdd(activeSinceMs, log.appender().maxSegmentAgeMs(active, config))),
+                saturatedAdd(active.startedMs(), log.appender().maxSegmentAgeMs(active, config))),
         deletionState(),
         expires
             ? OptionalLong.of(saturatedAdd(oldestMs, config.retentionMs()))

@@ -25,7 +25,7 @@ public final class LogRetention implements RetentionLimits {
 
   // The log's lock guards the following fields.
   private long lastSeenEnd = -1;
-  private OptionalLong idleRollMs = OptionalLong.empty();
+  private OptionalLong timedRollMs = OptionalLong.empty();
 
   LogRetention(
       LogContext log,
@@ -136,21 +136,24 @@ public final class LogRetention implements RetentionLimits {
   }
 
   /**
-   * Rolls a tiered log's active segment if it is due for upload and has not grown since the last
-   * call. That happens at most once per interval, unless {@code segment.ms} is shorter, so that a
-   * trickle of records creates few segments.
+   * Rolls the active segment if a deadline must not wait for the next write: the segment is due for
+   * compaction, or it is due for upload and has not grown since the last call. That happens at most
+   * once per interval, unless the segments' maximum age is shorter, so that a trickle of records
+   * creates few segments.
    */
-  public void rollIfIdle(long intervalMs) throws IOException {
+  public void rollIfDue(long intervalMs) throws IOException {
     log.lock.lock();
     try {
       long nowMs = log.nowMs();
       boolean isIdle = lastSeenEnd == segments.state().endOffset();
       lastSeenEnd = segments.state().endOffset();
-      long pauseMs = Math.min(intervalMs, log.config().segmentMs());
-      boolean isTooSoon = idleRollMs.isPresent() && nowMs - idleRollMs.getAsLong() < pauseMs;
-      if (isIdle && !isTooSoon && lifecycle.isUsable() && isDueForUpload(nowMs)) {
+      long pauseMs = Math.min(intervalMs, log.config().maxSegmentMs());
+      boolean isTooSoon = timedRollMs.isPresent() && nowMs - timedRollMs.getAsLong() < pauseMs;
+      if (!isTooSoon
+          && lifecycle.isUsable()
+          && (isDueForCompaction(nowMs) || (isIdle && isDueForUpload(nowMs)))) {
         roll(nowMs);
-        idleRollMs = OptionalLong.of(nowMs);
+        timedRollMs = OptionalLong.of(nowMs);
       }
     } finally {
       log.lock.unlock();
@@ -171,6 +174,18 @@ public final class LogRetention implements RetentionLimits {
     segments.roll(nowMs, producers);
     log.directory.flusher().scheduleFlush(flushes);
     maintenance.scheduleSealing();
+  }
+
+  /**
+   * Returns whether the active segment has a record that is older than {@code
+   * max.compaction.lag.ms}. The cleaner reaches that record only after a roll.
+   */
+  private boolean isDueForCompaction(long nowMs) {
+    LogState now = segments.state();
+    return log.config().hasCompactionDeadline()
+        && now.activeBytes() > 0
+        && nowMs - now.active().startedMs() > log.config().maxCompactionLagMs()
+        && segments.mayRoll(now, 0);
   }
 
   /**

@@ -178,6 +178,12 @@ public final class Segment {
     return firstTimestamp;
   }
 
+  /** Returns the first batch's timestamp, or the segment's creation time if it has none. */
+  public long startedMs() {
+    long first = firstTimestamp;
+    return first >= 0 ? first : createdMs();
+  }
+
   /**
    * Keeps the segment's file open until {@link #release}. Returns false if the segment is
    * permanently closed.

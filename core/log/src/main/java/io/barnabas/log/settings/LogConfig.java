@@ -113,6 +113,11 @@ public record LogConfig(
     return localRetention.isPresent();
   }
 
+  /** Returns whether the log is compacted, and {@code max.compaction.lag.ms} is limited. */
+  public boolean hasCompactionDeadline() {
+    return isCompacted() && maxCompactionLagMs != Long.MAX_VALUE;
+  }
+
   /**
    * Returns the age at which the active segment is rolled. For a compacted topic, {@code
    * max.compaction.lag.ms} also limits it, because the cleaner skips the active segment.

@@ -290,7 +290,9 @@ record RetentionFindings(
               Finding.of(TopicCause.COMPACTION_ACTIVE_SEGMENT, what)
                   .because("They are in the active segment, which is never compacted.")
                   .details(List.of(activeSegment(log)))
-                  .step("To compact sooner, lower segment.ms."));
+                  .step(
+                      "To compact within a set time, also without further writes, set or lower"
+                          + " max.compaction.lag.ms."));
       case OPEN_TRANSACTION ->
           Optional.of(
               Finding.of(TopicCause.COMPACTION_OPEN_TRANSACTION, what)
