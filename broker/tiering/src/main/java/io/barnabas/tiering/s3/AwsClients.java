@@ -34,7 +34,8 @@ final class AwsClients {
 
   /**
    * Builds the S3 client. It sends plain bodies without the SDK's checksums, which several
-   * compatible stores refuse.
+   * compatible stores refuse. It does not send {@code Expect: 100-continue}, because the JDK would
+   * drop the reason of a refusal, and wait for stores that ignore the header.
    */
   static S3Client s3(S3Options options, SdkHttpClient http) {
     S3ClientBuilder builder =
@@ -42,8 +43,11 @@ final class AwsClients {
             .httpClient(http)
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .serviceConfiguration(service -> service.chunkedEncodingEnabled(false));
-    options.endpoint().ifPresent(url -> builder.endpointOverride(url).forcePathStyle(true));
+            .serviceConfiguration(
+                service -> service.chunkedEncodingEnabled(false).expectContinueEnabled(false));
+    options
+        .endpoint()
+        .ifPresent(url -> builder.endpointOverride(url).forcePathStyle(options.isPathStyle()));
     return builder.build();
   }
 

@@ -47,7 +47,14 @@ public final class StoreSettings {
               "remote.storage.s3.endpoint",
               "",
               matching("https?://[^@/?#]+/?", "a URL such as https://HOST:PORT"))
-          .doc("The address of an S3-compatible store, for path-style requests. Empty means AWS.");
+          .doc("The address of an S3-compatible store. Empty means AWS.");
+
+  private static final Setting<Boolean> PATH_STYLE =
+      DECLARE
+          .ofBoolean("remote.storage.s3.path.style", true)
+          .doc(
+              "Whether requests to the endpoint name the bucket in the path. If false, they"
+                  + " name it in the host, as in BUCKET.HOST.");
 
   private static final Setting<String> REGION =
       DECLARE
@@ -143,7 +150,7 @@ public final class StoreSettings {
   }
 
   private static void check(SettingsReader reader) throws SettingsException {
-    reader.requireValid(ENABLED, BUCKET, PREFIX, ENDPOINT, REGION, CREDENTIALS);
+    reader.requireValid(ENABLED, BUCKET, PREFIX, ENDPOINT, PATH_STYLE, REGION, CREDENTIALS);
     Values values = reader.values();
     if (!values.get(ENABLED)) {
       return;
@@ -176,6 +183,7 @@ public final class StoreSettings {
         values.get(BUCKET),
         values.text(PREFIX).map(path -> path.endsWith("/") ? path : path + "/").orElse(""),
         endpoint(values.get(ENDPOINT)),
+        values.get(PATH_STYLE),
         values.text(REGION).orElse("us-east-1"),
         values.get(CREDENTIALS));
   }

@@ -57,7 +57,7 @@ final class MockServer implements AutoCloseable {
     Optional<URI> endpoint = Optional.of(URI.create(url()));
     return new S3Store(
         RealWorld.create(),
-        new S3Options("bucket", "tier/", endpoint, "us-east-1", credentials),
+        new S3Options("bucket", "tier/", endpoint, true, "us-east-1", credentials),
         timeout);
   }
 

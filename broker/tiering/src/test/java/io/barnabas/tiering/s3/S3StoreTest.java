@@ -4,14 +4,20 @@ import static io.barnabas.tiering.s3.MockServer.respond;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpHandler;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +26,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.exception.NonRetryableException;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** The real client against a store and credential services that misbehave. */
 @Tag("slow")
@@ -101,6 +113,49 @@ class S3StoreTest {
           .isInstanceOf(NoSuchFileException.class);
       store.delete("key");
     }
+  }
+
+  /** The JDK's client drops the body of a response that refuses {@code Expect: 100-continue}. */
+  @Test
+  void aLargeUploadIsSentWithoutAskingFirstSoThatARefusalHasItsReason() throws IOException {
+    try (MockServer s3 = new MockServer(error(403, "AccessDenied"));
+        S3Store store = s3.client("profile", PATIENT)) {
+      assertThatIOException()
+          .isThrownBy(() -> store.put("key", ByteBuffer.allocate(4 << 20)))
+          .withMessageContaining("AccessDenied");
+      assertThat(s3.requests().getLast().getRequestHeaders()).doesNotContainKey("Expect");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, https://store.invalid/bucket/key", "false, https://bucket.store.invalid/key"})
+  void theBucketIsNamedInThePathOrInTheHost(String isPathStyle, URI expected) throws Exception {
+    NodeSettings settings =
+        SettingCatalog.of(StoreSettings.ALL)
+            .parse(
+                Map.of(
+                    "remote.log.storage.system.enable", "true",
+                    "remote.storage.s3.bucket", "bucket",
+                    "remote.storage.s3.endpoint", "https://store.invalid",
+                    "remote.storage.s3.path.style", isPathStyle,
+                    "remote.storage.s3.credentials", "profile"));
+    List<URI> sent = new ArrayList<>();
+    SdkHttpClient offline =
+        new SdkHttpClient() {
+          @Override
+          public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+            sent.add(request.httpRequest().getUri());
+            throw NonRetryableException.create("not sent");
+          }
+
+          @Override
+          public void close() {}
+        };
+    try (S3Client s3 = AwsClients.s3(settings.part(S3Options.class), offline)) {
+      assertThatThrownBy(() -> s3.deleteObject(object -> object.bucket("bucket").key("key")))
+          .hasMessageContaining("not sent");
+    }
+    assertThat(sent).containsExactly(expected);
   }
 
   @Test
