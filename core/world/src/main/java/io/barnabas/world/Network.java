@@ -19,7 +19,8 @@ public interface Network {
   /**
    * Connects to a listener.
    *
-   * @param remote an unresolved name is looked up
+   * @param remote an unresolved name is looked up, and all its addresses are tried. If none
+   *     accepts, the failure is that of the first address
    * @throws java.net.UnknownHostException if the name has no address
    * @throws java.net.SocketTimeoutException if it took longer than {@code timeoutNanos}
    * @throws java.net.ConnectException if no process listens there

@@ -69,6 +69,8 @@ final class RealConnection implements Connection {
   RealConnection(SocketChannel channel) throws IOException {
     this.channel = channel;
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    // Probes keep an idle connection alive in load balancers and NAT, at the kernel's interval.
+    channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     localAddress = (InetSocketAddress) channel.getLocalAddress();
     remoteAddress = (InetSocketAddress) channel.getRemoteAddress();
   }

@@ -11,7 +11,6 @@ import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -41,13 +40,14 @@ final class RealNetwork implements Network {
 
   @Override
   public Connection connect(InetSocketAddress remote, long timeoutNanos) throws IOException {
-    InetSocketAddress target =
+    List<InetSocketAddress> targets =
         remote.isUnresolved()
-            ? new InetSocketAddress(remote.getHostString(), remote.getPort())
-            : remote;
-    SocketChannel channel = SocketChannel.open();
+            ? addresses(remote.getHostString()).stream()
+                .map(address -> new InetSocketAddress(address, remote.getPort()))
+                .toList()
+            : List.of(remote);
+    SocketChannel channel = StaggeredConnect.toAnyOf(targets, timeoutNanos);
     try {
-      channel.socket().connect(target, timeoutMillis(timeoutNanos));
       return new RealConnection(channel);
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -58,15 +58,6 @@ final class RealNetwork implements Network {
   @Override
   public List<InetAddress> addresses(String host) throws UnknownHostException {
     return List.of(InetAddress.getAllByName(host));
-  }
-
-  /**
-   * Converts a connect timeout to milliseconds. The result is at least 1, because 0 would mean no
-   * timeout.
-   */
-  private static int timeoutMillis(long timeoutNanos) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
-    return Math.toIntExact(Math.clamp(millis, 1, Integer.MAX_VALUE));
   }
 
   private record RealListener(

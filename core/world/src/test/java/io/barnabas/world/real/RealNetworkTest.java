@@ -18,9 +18,11 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -149,18 +151,45 @@ class RealNetworkTest {
   }
 
   @Test
-  void connectingGivesUpAtItsTimeout() throws IOException {
-    try (ServerSocketChannel full = ServerSocketChannel.open()) {
-      full.bind(ANY_PORT, 1);
-      InetSocketAddress address = (InetSocketAddress) full.getLocalAddress();
-      assertThatThrownBy(
-              () -> {
-                for (int i = 0; i < 10; i++) {
-                  connections.add(world.network().connect(address, SECOND_NANOS / 10));
-                }
-              })
+  void connectionsHaveKeepalive() throws IOException {
+    try (SocketChannel channel = SocketChannel.open(listener.localAddress())) {
+      connections.add(new RealConnection(channel));
+      assertThat(channel.getOption(StandardSocketOptions.SO_KEEPALIVE)).isTrue();
+    }
+  }
+
+  @Test
+  void addressesThatRefuseOrAreSilentDoNotHideOneThatAccepts() throws IOException {
+    try (ServerSocketChannel silent = silentPort();
+        SocketChannel refusing = SocketChannel.open().bind(ANY_PORT)) {
+      var silentAddress = (InetSocketAddress) silent.getLocalAddress();
+      var refusingAddress = (InetSocketAddress) refusing.getLocalAddress();
+      List<InetSocketAddress> all =
+          List.of(refusingAddress, silentAddress, listener.localAddress());
+      try (SocketChannel connected = StaggeredConnect.toAnyOf(all, 60 * SECOND_NANOS)) {
+        assertThat(connected.getRemoteAddress()).isEqualTo(listener.localAddress());
+        assertThat(connected.isBlocking()).isTrue();
+      }
+      List<InetSocketAddress> down = all.subList(0, 2);
+      assertThatThrownBy(() -> StaggeredConnect.toAnyOf(down, SECOND_NANOS / 10))
+          .isInstanceOf(ConnectException.class);
+      assertThatThrownBy(() -> StaggeredConnect.toAnyOf(down.reversed(), SECOND_NANOS / 10))
           .isInstanceOf(SocketTimeoutException.class);
     }
+  }
+
+  /** Returns a port whose queue of connections is full, so that the kernel ignores further ones. */
+  private ServerSocketChannel silentPort() throws IOException {
+    ServerSocketChannel full = ServerSocketChannel.open().bind(ANY_PORT, 1);
+    InetSocketAddress address = (InetSocketAddress) full.getLocalAddress();
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 10; i++) {
+                connections.add(world.network().connect(address, SECOND_NANOS / 10));
+              }
+            })
+        .isInstanceOf(SocketTimeoutException.class);
+    return full;
   }
 
   @Test
