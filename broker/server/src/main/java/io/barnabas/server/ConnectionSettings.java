@@ -124,7 +124,10 @@ final class ConnectionSettings {
     }
   }
 
-  /** Parses a value of max.connections.per.ip.overrides into a connection limit for each host. */
+  /**
+   * Parses a value of max.connections.per.ip.overrides into a connection limit for each host. An
+   * address gets the spelling with which connections are looked up.
+   */
   private static Map<String, Integer> hosts(String text) {
     Map<String, Integer> hosts = new LinkedHashMap<>();
     for (String each : text.isBlank() ? new String[0] : text.split(",", -1)) {
@@ -133,7 +136,8 @@ final class ConnectionSettings {
       if (colon < 1 || most < 0) {
         throw new IllegalArgumentException(each);
       }
-      hosts.put(each.substring(0, colon).trim(), most);
+      String host = each.substring(0, colon).trim();
+      hosts.put(HostRates.address(host).orElse(host), most);
     }
     return hosts;
   }

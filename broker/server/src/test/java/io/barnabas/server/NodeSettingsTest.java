@@ -247,4 +247,14 @@ class NodeSettingsTest {
                     "queued.max.request.bytes", value, "socket.request.max.bytes", largestRequest)))
         .maxQueuedRequestBytes();
   }
+
+  @Test
+  void aConnectionLimitAppliesToEverySpellingOfItsAddress() throws SettingsException {
+    NodeSettings settings =
+        NodeCatalog.SETTINGS.parse(
+            Map.of("max.connections.per.ip.overrides", "[2001:db8::1]:5, ::1:7"));
+    var hosts = ConnectionSettings.newConnectionLimits(settings).ofHosts();
+    assertThat(hosts.maxConnections("2001:db8:0:0:0:0:0:1")).isEqualTo(5);
+    assertThat(hosts.maxConnections("0:0:0:0:0:0:0:1")).isEqualTo(7);
+  }
 }
