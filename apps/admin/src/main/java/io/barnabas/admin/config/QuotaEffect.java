@@ -6,14 +6,14 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.QuotaChanged;
 import io.barnabas.metadata.security.AppliedQuota;
+import io.barnabas.metadata.security.HostPatterns;
 import io.barnabas.reports.clients.ClientKey;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -90,11 +90,19 @@ public record QuotaEffect(List<Limit> limits, int total) {
 
   private static Optional<Double> find(ClusterImage image, String quota, ClientKey client) {
     if (quota.equals("connection_creation_rate")) {
-      return Stream.of(client.host(), null)
-          .map(host -> new ClientQuotaEntity(Collections.singletonMap(ClientQuotaEntity.IP, host)))
-          .flatMap(entity -> Stream.ofNullable(image.security().quotas().get(entity)))
-          .flatMap(values -> Stream.ofNullable(values.get(quota)))
-          .findFirst();
+      Map<Optional<String>, Double> byAddress = new HashMap<>();
+      image
+          .security()
+          .quotas()
+          .forEach((entity, values) -> {
+            Double rate = values.get(quota);
+            if (rate != null) {
+              Optional<String> ip = Optional.ofNullable(entity.entries().get(ClientQuotaEntity.IP));
+              byAddress.put(ip.map(it -> HostPatterns.canonical(it).orElse(it)), rate);
+            }
+          });
+      return Optional.ofNullable(
+          byAddress.getOrDefault(Optional.of(client.host()), byAddress.get(Optional.empty())));
     }
     String user = client.principal().substring(client.principal().indexOf(':') + 1);
     return AppliedQuota.find(image.security(), quota, user, client.clientId())

@@ -2,12 +2,17 @@ package io.barnabas.admin.config;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.VisibleText;
+import io.barnabas.admin.security.Principals;
 import io.barnabas.admin.units.Sizes;
+import io.barnabas.metadata.security.HostPatterns;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -50,17 +55,49 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
     return alter(admin, alteration(entity, Map.of(), names));
   }
 
-  /** A change that sets some quotas and removes others. A byte rate may have a unit. */
+  /**
+   * A change that sets some quotas and removes others. A byte rate may have a unit.
+   *
+   * @throws InvalidArgumentException if it sets a quota for an entity with a {@link #defect}
+   */
   public static ClientQuotaAlteration alteration(
       ClientQuotaEntity entity, Map<String, String> values, List<String> removed) {
+    if (!values.isEmpty()) {
+      refuseDefect(entity);
+    }
     List<Op> changes = new ArrayList<>();
     values.forEach((name, value) -> changes.add(new Op(name, parse(name, value))));
     removed.forEach(name -> changes.add(new Op(name, null)));
     return new ClientQuotaAlteration(entity, changes);
   }
 
-  /** Makes a change, all or nothing. */
+  /** Says why a quota would not apply to the clients that an entity seems to name. */
+  public static Optional<String> defect(ClientQuotaEntity entity) {
+    Function<String, Optional<String>> part =
+        type -> Optional.ofNullable(entity.entries().get(type));
+    return part.apply(ClientQuotaEntity.USER)
+        .flatMap(Principals::userNameDefect)
+        .or(() ->
+            part.apply(ClientQuotaEntity.CLIENT_ID)
+                .flatMap(id -> VisibleText.defect("client ID", id)))
+        .or(() ->
+            part.apply(ClientQuotaEntity.IP)
+                .filter(ip -> HostPatterns.canonical(ip).isEmpty())
+                .map("A quota's ip is one IP address such as 10.0.0.7, not '%s'."::formatted));
+  }
+
+  private static void refuseDefect(ClientQuotaEntity entity) {
+    Optional<String> defect = defect(entity);
+    if (defect.isPresent()) {
+      throw new InvalidArgumentException(defect.get());
+    }
+  }
+
+  /** Makes a change, all or nothing. Quotas of an entity with a defect can only be removed. */
   public static Change alter(Admin admin, ClientQuotaAlteration change) {
+    if (change.ops().stream().anyMatch(op -> op.value() != null)) {
+      refuseDefect(change.entity());
+    }
     Blocking.await(admin.alterClientQuotas(List.of(change)).all());
     return new Change(ordered(change.entity()), change.ops().stream().map(Op::key).toList());
   }
@@ -68,7 +105,8 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
   /** Formats a quota entity for display, such as "user alice, default client-id". */
   public static String text(Map<String, @Nullable String> entity) {
     List<String> parts = new ArrayList<>();
-    entity.forEach((type, name) -> parts.add(name == null ? "default " + type : type + " " + name));
+    entity.forEach((type, name) ->
+        parts.add(name == null ? "default " + type : type + " " + VisibleText.show(name)));
     return String.join(", ", parts);
   }
 

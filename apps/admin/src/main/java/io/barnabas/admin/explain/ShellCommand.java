@@ -1,6 +1,6 @@
 package io.barnabas.admin.explain;
 
-import io.barnabas.world.Printable;
+import io.barnabas.admin.VisibleText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,10 +67,10 @@ public record ShellCommand(String name, List<String> arguments, List<String> opt
     if (PLAIN.matcher(word).matches()) {
       return word;
     }
-    if (Printable.line(word).equals(word)) {
+    if (VisibleText.isVisible(word.replace(' ', '_'))) {
       return "'" + word.replace("'", "'\\''") + "'";
     }
-    // Only this form of quotes shows a control character as text.
+    // Only this form of quotes shows an invisible character as text.
     StringBuilder text = new StringBuilder("$'");
     for (byte each : word.getBytes(StandardCharsets.UTF_8)) {
       boolean isPlain = each >= ' ' && each <= '~' && each != '\'' && each != '\\';

@@ -1,6 +1,7 @@
 package io.barnabas.admin.security;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.VisibleText;
 import java.util.Locale;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -61,6 +62,21 @@ public record Acl(
     return text(new ResourcePattern(resourceType, resourceName, patternType));
   }
 
+  public boolean isDenial() {
+    return permission.equals(text(AclPermissionType.DENY));
+  }
+
+  /** This ACL in words, such as {@code deny User:alice read on topic orders from any host}. */
+  public String describe() {
+    return "%s %s %s on %s from %s"
+        .formatted(
+            permission,
+            VisibleText.show(principal),
+            operation,
+            resource(),
+            host.equals("*") ? "any host" : VisibleText.show(host));
+  }
+
   /** A resource as tables show it, such as {@code topic orders}. */
   public static String text(ResourcePattern pattern) {
     String type = text(pattern.resourceType());
@@ -68,7 +84,9 @@ public record Acl(
         ? type
         : "%s %s%s"
             .formatted(
-                type, pattern.name(), pattern.patternType() == PatternType.PREFIXED ? "…" : "");
+                type,
+                VisibleText.show(pattern.name()),
+                pattern.patternType() == PatternType.PREFIXED ? "…" : "");
   }
 
   /** The name of an operation, a permission or a resource type, such as describe-configs. */
@@ -76,7 +94,10 @@ public record Acl(
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** The principal of a user: User:alice for alice. */
+  /**
+   * The principal that a text names among stored ACLs: User:alice for alice, and a text with a
+   * colon as it is. {@link Principals#parse} is for new ACLs.
+   */
   public static String principalOf(String user) {
     return user.contains(":") ? user : "User:" + user;
   }

@@ -41,6 +41,7 @@ public record AclChange(List<AclBinding> created, List<AclBinding> deleted) {
    * @param clients the cluster's clients, as far as they are known
    */
   public AclEffect effect(Admin admin, Subject caller, List<ClientView> clients) {
+    AclDefects.refuse(admin, created);
     Set<AclBinding> before =
         new LinkedHashSet<>(Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values()));
     return effect(before, AclRules.readIfAllowed(admin), caller, clients);

@@ -3,6 +3,7 @@ package io.barnabas.admin.security;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.metadata.security.HostPatterns;
 import io.barnabas.reports.json.Json;
 import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.security.authorizer.Authorizer.Subject;
@@ -34,6 +35,11 @@ public final class Acls {
    */
   public static final String CLIENT_ID = "barnabas-acls";
 
+  static final Comparator<AclBinding> ORDER =
+      Comparator.comparing((AclBinding acl) -> acl.entry().principal())
+          .thenComparing(acl -> Acl.text(acl.pattern()))
+          .thenComparing(acl -> acl.entry().operation());
+
   private Acls() {}
 
   /**
@@ -53,7 +59,9 @@ public final class Acls {
       Admin admin, ResourcePatternFilter resources, Optional<String> principal) {
     return sorted(
         Blocking.await(
-            admin.describeAcls(filter(resources, principal, AclOperation.ANY)).values()));
+            admin
+                .describeAcls(filter(resources, principal, Optional.empty(), AclOperation.ANY))
+                .values()));
   }
 
   /**
@@ -69,7 +77,13 @@ public final class Acls {
     }
   }
 
+  /**
+   * Creates ACLs, and returns them.
+   *
+   * @throws InvalidArgumentException if one has a {@linkplain AclDefects defect}; none is created
+   */
   public static List<Acl> create(Admin admin, List<AclBinding> acls) {
+    AclDefects.refuse(admin, acls);
     Blocking.await(admin.createAcls(acls).all());
     return sorted(acls);
   }
@@ -83,10 +97,11 @@ public final class Acls {
       Admin admin,
       ResourcePatternFilter resources,
       Optional<String> principal,
+      Optional<String> host,
       List<AclOperation> operations) {
     List<AclBindingFilter> filters =
         (operations.isEmpty() ? List.of(AclOperation.ANY) : operations)
-            .stream().map(operation -> filter(resources, principal, operation)).toList();
+            .stream().map(operation -> filter(resources, principal, host, operation)).toList();
     return sorted(Blocking.await(admin.deleteAcls(filters).all()));
   }
 
@@ -102,13 +117,20 @@ public final class Acls {
           "An authorizer plug-in decides in this cluster, so the ACLs do not tell what is allowed."
               + " Try the operation as that user.");
     }
+    Principals.refuse(AclDefects.ofType(subject.principal(), rules));
+    String address =
+        HostPatterns.canonical(subject.host())
+            .orElseThrow(() ->
+                new InvalidArgumentException(
+                    "A client's host is an IP address such as 10.0.0.7, and '%s' is none."
+                        .formatted(subject.host())));
     Collection<AclBinding> acls = Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values());
     Verdict verdict =
         rules
             .authorizer()
             .decide(
                 AclRules.imageOf(acls),
-                subject,
+                new Subject(subject.principal(), address),
                 operation,
                 resource.resourceType(),
                 resource.name());
@@ -137,20 +159,17 @@ public final class Acls {
   }
 
   private static AclBindingFilter filter(
-      ResourcePatternFilter resources, Optional<String> principal, AclOperation operation) {
+      ResourcePatternFilter resources,
+      Optional<String> principal,
+      Optional<String> host,
+      AclOperation operation) {
     return new AclBindingFilter(
         resources,
         new AccessControlEntryFilter(
-            principal.orElse(null), null, operation, AclPermissionType.ANY));
+            principal.orElse(null), host.orElse(null), operation, AclPermissionType.ANY));
   }
 
   public static List<Acl> sorted(Collection<AclBinding> acls) {
-    return acls.stream()
-        .sorted(
-            Comparator.comparing((AclBinding acl) -> acl.entry().principal())
-                .thenComparing(acl -> Acl.text(acl.pattern()))
-                .thenComparing(acl -> acl.entry().operation()))
-        .map(Acl::of)
-        .toList();
+    return acls.stream().sorted(ORDER).map(Acl::of).toList();
   }
 }

@@ -51,8 +51,9 @@ public final class Tokens {
   public static Created create(
       Admin admin, Optional<String> owner, List<String> renewers, Optional<Duration> lifetime) {
     CreateDelegationTokenOptions options =
-        new CreateDelegationTokenOptions().renewers(renewers.stream().map(Tokens::user).toList());
-    owner.ifPresent(name -> options.owner(user(name)));
+        new CreateDelegationTokenOptions()
+            .renewers(renewers.stream().map(Principals::parseUserName).map(Tokens::user).toList());
+    owner.ifPresent(name -> options.owner(user(Principals.parseUserName(name))));
     lifetime.ifPresent(time -> options.maxLifetimeMs(time.toMillis()));
     DelegationToken token = Blocking.await(admin.createDelegationToken(options).delegationToken());
     return new Created(Token.of(token.tokenInfo()), token.hmacAsBase64String());

@@ -2,6 +2,7 @@ package io.barnabas.admin.security;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.reports.json.Json;
 import java.util.Comparator;
 import java.util.List;
@@ -63,6 +64,11 @@ public final class Users {
     if (password.isEmpty()) {
       throw new AdminException("The password must not be empty.");
     }
+    Optional<String> defect = Principals.userNameDefect(user);
+    // A user that another tool has created with such a name can still get a new password.
+    if (defect.isPresent() && (user.isEmpty() || credentials(admin, user).isEmpty())) {
+      Principals.refuse(defect);
+    }
     // One request may change only one credential of a user.
     for (ScramMechanism mechanism : mechanisms) {
       ScramCredentialInfo info = new ScramCredentialInfo(mechanism, ITERATIONS);
@@ -90,7 +96,7 @@ public final class Users {
     Optional<List<String>> ended = Tokens.expireAllOf(admin, user);
 
     if (credentials.isEmpty() && ended.orElse(List.of()).isEmpty()) {
-      throw new AdminException("There is no user " + user + ".");
+      throw new AdminException("There is no user " + VisibleText.show(user) + ".");
     }
     return new Deleted(user, !credentials.isEmpty(), ended);
   }

@@ -1,10 +1,12 @@
 package io.barnabas.cli.security;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.security.Acl;
 import io.barnabas.admin.security.AclPreset;
 import io.barnabas.admin.security.AclRules;
 import io.barnabas.admin.security.Acls;
+import io.barnabas.admin.security.Principals;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.CommandGroup;
@@ -40,6 +42,16 @@ public final class AclsCommand extends CommandGroup {
   private static final String NOT_ENFORCED =
       "The cluster does not enforce its ACLs yet: authorizer.class.name is not set.";
 
+  private static final String COLONS = " Write User:NAME if the name has a colon.";
+
+  /** An ambiguous name that finds nothing may well have ACLs under its other meaning. */
+  private static List<Acl> refuseIfNoneAndAmbiguous(List<Acl> found, @Nullable String user) {
+    if (found.isEmpty() && user != null && VisibleText.isVisible(user)) {
+      var _ = Principals.parse(user);
+    }
+    return found;
+  }
+
   private static void warnIfNotEnforced(Admin admin, Output out) {
     if (AclRules.readIfAllowed(admin).filter(rules -> !rules.isEnforced()).isPresent()) {
       out.warn(NOT_ENFORCED);
@@ -49,14 +61,22 @@ public final class AclsCommand extends CommandGroup {
   private static void print(List<Acl> acls, String ifNone, Output out) {
     Table table = new Table("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "HOST");
     for (Acl acl : acls) {
-      table.add(acl.principal(), acl.permission(), acl.operation(), acl.resource(), acl.host());
+      table.add(
+          VisibleText.show(acl.principal()),
+          acl.permission(),
+          acl.operation(),
+          acl.resource(),
+          VisibleText.show(acl.host()));
     }
     out.show(acls, table, ifNone);
   }
 
   @Command(name = "list", description = "List all ACLs, or those of one user or resource.")
   static final class Show extends ClientCommand {
-    @Option(names = "--user", paramLabel = "NAME", description = "Only the ACLs of this user.")
+    @Option(
+        names = "--user",
+        paramLabel = "NAME",
+        description = "Only the ACLs of this user." + COLONS)
     private @Nullable String user;
 
     @Mixin private AclResource resource = new AclResource();
@@ -66,7 +86,8 @@ public final class AclsCommand extends CommandGroup {
       ResourcePatternFilter resources = resource.filter();
       Optional<String> principal = Optional.ofNullable(user).map(Acl::principalOf);
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
-        print(Acls.list(admin, resources, principal), "There are no such ACLs.", out);
+        List<Acl> found = Acls.list(admin, resources, principal);
+        print(refuseIfNoneAndAmbiguous(found, user), "There are no such ACLs.", out);
         warnIfNotEnforced(admin, out);
       }
     }
@@ -83,7 +104,7 @@ public final class AclsCommand extends CommandGroup {
         names = "--user",
         required = true,
         paramLabel = "NAME",
-        description = "The user; * means all users.")
+        description = "The user; * means all users." + COLONS)
     private String user = "";
 
     @Mixin private AclResource resource = new AclResource();
@@ -135,7 +156,7 @@ public final class AclsCommand extends CommandGroup {
         names = "--user",
         required = true,
         paramLabel = "NAME",
-        description = "The user that the program authenticates as.")
+        description = "The user that the program authenticates as." + COLONS)
     private String user = "";
 
     @Option(
@@ -177,10 +198,19 @@ public final class AclsCommand extends CommandGroup {
         "An ACL must match the resource exactly: --topic alone does not delete a prefixed ACL."
       })
   static final class Delete extends ClientCommand {
-    @Option(names = "--user", paramLabel = "NAME", description = "Only the ACLs of this user.")
+    @Option(
+        names = "--user",
+        paramLabel = "NAME",
+        description = "Only the ACLs of this user." + COLONS)
     private @Nullable String user;
 
     @Mixin private AclResource resource = new AclResource();
+
+    @Option(
+        names = "--host",
+        paramLabel = "HOST",
+        description = "Only the ACLs with exactly this host, as 'acls list' shows it.")
+    private @Nullable String host;
 
     @Parameters(
         paramLabel = "OPERATION",
@@ -199,7 +229,9 @@ public final class AclsCommand extends CommandGroup {
           pattern.map(ResourcePattern::toFilter).orElse(ResourcePatternFilter.ANY);
       Optional<String> principal = Optional.ofNullable(user).map(Acl::principalOf);
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
-        print(Acls.delete(admin, exactly, principal, wanted), "There were no such ACLs.", out);
+        List<Acl> deleted =
+            Acls.delete(admin, exactly, principal, Optional.ofNullable(host), wanted);
+        print(refuseIfNoneAndAmbiguous(deleted, user), "There were no such ACLs.", out);
       }
     }
   }
@@ -213,12 +245,19 @@ public final class AclsCommand extends CommandGroup {
   static final class Check extends ClientCommand {
     private static final int FORBIDDEN = 1;
 
-    @Option(names = "--user", required = true, paramLabel = "NAME", description = "The user.")
+    @Option(
+        names = "--user",
+        required = true,
+        paramLabel = "NAME",
+        description = "The user." + COLONS)
     private String user = "";
 
     @Mixin private AclResource resource = new AclResource();
 
-    @Option(names = "--host", paramLabel = "ADDRESS", description = "The user's address.")
+    @Option(
+        names = "--host",
+        paramLabel = "ADDRESS",
+        description = "The user's IP address. Default: 127.0.0.1.")
     private String host = "127.0.0.1";
 
     @Parameters(
@@ -233,7 +272,7 @@ public final class AclsCommand extends CommandGroup {
     protected void run(ClientFactory cluster, Output out) {
       ResourcePattern pattern = resource.require();
       AclOperation asked = Acl.parseOperation(operation);
-      Subject subject = new Subject(Acl.principalOf(user), host);
+      Subject subject = new Subject(Principals.parse(user), host);
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
         Acls.Decision decision = Acls.test(admin, subject, asked, pattern);
         isAllowed = decision.isAllowed();
@@ -262,16 +301,7 @@ public final class AclsCommand extends CommandGroup {
         case SUPER_USER -> "super.users names this user";
         case NO_RULES -> "there is no ACL for this resource";
         case NO_RULE_FITS -> "no ACL allows it";
-        case RULE -> {
-          Acl acl = decision.rule().orElseThrow();
-          yield "an ACL says '%s %s %s on %s from %s'"
-              .formatted(
-                  acl.permission(),
-                  acl.principal(),
-                  acl.operation(),
-                  acl.resource(),
-                  acl.host().equals("*") ? "any host" : acl.host());
-        }
+        case RULE -> "an ACL says '%s'".formatted(decision.rule().orElseThrow().describe());
       };
     }
   }

@@ -2,6 +2,7 @@ package io.barnabas.cli.security;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.PerName;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.security.ProtectedUsers;
 import io.barnabas.admin.security.Tokens;
@@ -36,7 +37,8 @@ public final class UsersCommand extends CommandGroup {
     protected void run(Admin admin, Output out) {
       List<Users.User> users = Users.list(admin);
       Table table = new Table("USER", "MECHANISMS");
-      users.forEach(each -> table.add(each.user(), String.join(", ", each.mechanisms())));
+      users.forEach(
+          each -> table.add(VisibleText.show(each.user()), String.join(", ", each.mechanisms())));
       out.show(users, table, "There are no SCRAM users.");
     }
   }
@@ -128,7 +130,7 @@ public final class UsersCommand extends CommandGroup {
       out.show(
           deleted,
           () -> {
-            String user = deleted.user();
+            String user = VisibleText.show(deleted.user());
             out.line(
                 deleted.hadPassword()
                     ? "Deleted " + user + "."
