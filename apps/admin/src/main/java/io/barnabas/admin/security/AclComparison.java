@@ -20,12 +20,17 @@ import io.barnabas.metadata.SecurityImage;
 import io.barnabas.reports.clients.TopicTraffic;
 import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.security.authorizer.Authorizer.Subject;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -48,6 +53,9 @@ final class AclComparison {
   private final SecurityImage beforeImage;
   private final SecurityImage afterImage;
 
+  /** The ACLs before the change, sorted by name, so that those under a prefix are neighbours. */
+  private final NavigableMap<String, List<AclBinding>> beforeByName = new TreeMap<>();
+
   private record Case(String principal, String host, ResourcePattern resource) {}
 
   AclComparison(Optional<AclRules> rules, Set<AclBinding> before, Set<AclBinding> after) {
@@ -57,13 +65,17 @@ final class AclComparison {
     authorizer = rules.orElse(AclRules.STRICT).authorizer();
     beforeImage = AclRules.imageOf(before);
     afterImage = AclRules.imageOf(after);
+    before.forEach(
+        acl -> beforeByName.computeIfAbsent(acl.pattern().name(), _ -> new ArrayList<>()).add(acl));
   }
 
   AclEffect effect(Subject caller, List<ClientView> clients) {
     List<AclBinding> created = after.stream().filter(each -> !before.contains(each)).toList();
     List<AclBinding> deleted = before.stream().filter(each -> !after.contains(each)).toList();
     List<Loss> losses =
-        Stream.concat(created.stream(), deleted.stream())
+        Stream.concat(created.stream().filter(this::mayRestrict), deleted.stream())
+            .map(each -> new Case(each.entry().principal(), each.entry().host(), each.pattern()))
+            .distinct()
             .flatMap(this::casesToCheck)
             .flatMap(each -> loss(each).stream())
             .distinct()
@@ -106,26 +118,44 @@ final class AclComparison {
                     .isAllowed());
   }
 
-  private Stream<Case> casesToCheck(AclBinding changed) {
-    String principal = changed.entry().principal();
-    String host = changed.entry().host();
-    Stream<Case> own =
-        Stream.of(
-            new Case(principal, host, changed.pattern()),
-            new Case(EVERYBODY, ANY, changed.pattern()));
+  /** A new ACL takes access away if it denies, or if its resource was open to all. */
+  private boolean mayRestrict(AclBinding created) {
+    return created.entry().permissionType() == AclPermissionType.DENY
+        || authorizer.allowsWithoutRules();
+  }
+
+  private Stream<Case> casesToCheck(Case changed) {
+    String principal = changed.principal();
+    String host = changed.host();
+    ResourcePattern pattern = changed.resource();
     Stream<Case> overlapping =
-        before.stream()
-            .filter(other ->
-                covers(other.pattern(), changed.pattern())
-                    || covers(changed.pattern(), other.pattern()))
+        namesThatMayOverlap(pattern)
+            .flatMap(name -> beforeByName.getOrDefault(name, List.of()).stream())
+            .filter(other -> covers(other.pattern(), pattern) || covers(pattern, other.pattern()))
             .map(other ->
                 new Case(
                     principal.equals(EVERYBODY) ? other.entry().principal() : principal,
                     host.equals(ANY) ? other.entry().host() : host,
-                    covers(other.pattern(), changed.pattern())
-                        ? changed.pattern()
-                        : other.pattern()));
-    return Stream.concat(own, overlapping).distinct();
+                    covers(other.pattern(), pattern) ? pattern : other.pattern()));
+    return Stream.concat(Stream.of(changed, new Case(EVERYBODY, ANY, pattern)), overlapping)
+        .distinct();
+  }
+
+  /** Returns the wildcard, the prefixes of the pattern's name, and the names that it covers. */
+  private Stream<String> namesThatMayOverlap(ResourcePattern pattern) {
+    String name = pattern.name();
+    boolean isPrefix = pattern.patternType() == PatternType.PREFIXED;
+    if (!isPrefix && name.equals(ANY)) {
+      return beforeByName.keySet().stream();
+    }
+    Stream<String> wider =
+        Stream.concat(
+            Stream.of(ANY),
+            IntStream.rangeClosed(1, name.length()).mapToObj(end -> name.substring(0, end)));
+    return isPrefix
+        ? Stream.concat(
+            wider, beforeByName.subMap(name, name + Character.MAX_VALUE).keySet().stream())
+        : wider;
   }
 
   private static boolean covers(ResourcePattern wide, ResourcePattern narrow) {
