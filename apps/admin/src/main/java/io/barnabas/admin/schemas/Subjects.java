@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -79,6 +81,12 @@ public final class Subjects {
   private record Config(ConfigFields body) {}
 
   private record ConfigFields(String compatibilityLevel) {}
+
+  private record Fields(Map<String, Json.Raw> body) {}
+
+  private record Mode(ModeFields body) {}
+
+  private record ModeFields(String mode) {}
 
   private record Check(CheckFields body) {}
 
@@ -284,6 +292,28 @@ public final class Subjects {
     var _ =
         client.send(
             "PUT", configPath(subject), Json.of(Map.of("compatibility", level)), Ignored.class);
+  }
+
+  /** The prefixes of the contexts other than the default one, such as {@code :.eu:}. */
+  public List<String> otherContexts() {
+    return client.get("/contexts", Names.class).body().stream()
+        .filter(name -> !name.equals("."))
+        .map(name -> new SchemaContext(name).prefix())
+        .toList();
+  }
+
+  /**
+   * Returns the fields of the own config of a subject, a context or the registry as JSON texts. Its
+   * own mode is among them, under the name {@code mode}.
+   */
+  public SortedMap<String, String> ownSettings(Optional<String> subject) {
+    SortedMap<String, String> settings = new TreeMap<>();
+    String path = configPath(subject);
+    unlessMissing(() -> client.get(path, Fields.class))
+        .ifPresent(it -> it.body().forEach((name, value) -> settings.put(name, value.text())));
+    unlessMissing(() -> client.get(path.replaceFirst("/config", "/mode"), Mode.class))
+        .ifPresent(it -> settings.put("mode", Json.of(it.body().mode())));
+    return settings;
   }
 
   private static String configPath(Optional<String> subject) {

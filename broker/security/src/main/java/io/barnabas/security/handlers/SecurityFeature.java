@@ -3,14 +3,18 @@ package io.barnabas.security.handlers;
 import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.api.Route;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.plugins.AuthorizerPlugin;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.MetadataRecord.Endpoint;
+import io.barnabas.reports.users.PasswordsQuery;
 import io.barnabas.security.commands.TokenExpiry;
 import io.barnabas.security.credentials.DelegationTokens;
+import io.barnabas.security.credentials.PasswordDigests;
 import io.barnabas.security.credentials.StoredCredentials;
 import io.barnabas.security.credentials.TokenCredentials;
 import io.barnabas.security.settings.DelegationTokenSettings;
@@ -20,6 +24,7 @@ import io.barnabas.world.World;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The APIs for authentication, ACLs, SCRAM credentials and delegation tokens. */
@@ -61,6 +66,15 @@ public record SecurityFeature(
                 new ExpireDelegationTokenHandler(controller, writer, tokens),
                 Route.Scope.FORWARDED));
     return Stream.concat(aclRoutes(auditor).stream(), others.stream()).toList();
+  }
+
+  @Override
+  public List<Operation> operations() {
+    return List.of(
+        Operation.of(
+            PasswordsQuery.class,
+            OperationAcl.onCluster(AclOperation.ALTER),
+            (query, _) -> PasswordDigests.compare(query, controller.image().security())));
   }
 
   private List<Route<?>> aclRoutes(Auditor auditor) {
