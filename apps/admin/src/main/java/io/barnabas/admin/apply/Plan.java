@@ -59,7 +59,7 @@ public final class Plan {
    * @throws AdminException with a line for each part of the file that cannot be applied
    */
   public static Plan of(Admin admin, Reports reports, Declaration declaration, Options options) {
-    Draft draft = new Draft(admin, reports, declaration);
+    Draft draft = new Draft(admin, reports.patient(), declaration);
     String clusterId = Blocking.await(admin.describeCluster().clusterId());
     if (!declaration.clusterId().orElse(clusterId).equals(clusterId)) {
       draft.refuse(

@@ -164,7 +164,7 @@ final class TopicPlanner {
     }
     String name = topic.name();
     int after = topic.replicas().get();
-    ReplicationChange.validate(mover, name, after);
+    ReplicationChange.validator(mover).accept(Map.of(name, after));
     String minIsr = "min.insync.replicas";
     // A changed minimum gets its warning with the settings.
     boolean keepsMinIsr =

@@ -28,6 +28,10 @@ public record MoveExecutor(
   /** The default number of partitions that move at a time. */
   public static final int AT_ONCE = 10;
 
+  public MoveExecutor {
+    reports = reports.patient();
+  }
+
   /**
    * The replica moves that one command requests, in a form that can be planned again.
    *

@@ -8,6 +8,7 @@ import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.balancer.plan.BalancePlan.Partition;
 import io.barnabas.balancer.plan.BalancePlan.Status;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -40,14 +41,17 @@ record ReplicaPlan(List<Broker> brokers, List<Partition> partitions) {
   }
 
   /**
-   * The moves that give each partition of a topic this number of replicas.
+   * The moves that give each partition of some topics its topic's number of replicas.
    *
    * @throws AdminException if there are too few brokers
    */
-  List<Move> movesToReplicationFactor(String topic, int count) {
+  List<Move> movesToReplicationFactor(Map<String, Integer> countByTopic) {
     return moves(
         brokers,
-        each -> each.fixed(!each.id().topic().equals(topic)).withReplicationFactor(count),
+        each -> {
+          Integer count = countByTopic.get(each.id().topic());
+          return count == null ? each.fixed(true) : each.fixed(false).withReplicationFactor(count);
+        },
         Goal.REPLICATION_FACTOR);
   }
 

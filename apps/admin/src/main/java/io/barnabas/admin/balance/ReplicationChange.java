@@ -6,8 +6,11 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.metadata.Cause;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
@@ -32,29 +35,40 @@ public record ReplicationChange(String topic, int replicas, int changedPartition
   }
 
   /**
-   * Plans the moves without starting them.
-   *
-   * @throws AdminException if there are too few brokers
+   * Reads the cluster once, and returns a check that plans the moves for new replica counts by
+   * topic, without starting them. The check throws an {@link AdminException} if there are too few
+   * brokers.
    */
-  public static void validate(MoveExecutor executor, String name, int count) {
+  public static Consumer<Map<String, Integer>> validator(MoveExecutor executor) {
     BalanceInput input = executor.readBalanceInput();
-    new ReplicaPlan(input.brokers(), input.partitions()).movesToReplicationFactor(name, count);
+    return countByTopic -> moves(input, countByTopic);
   }
 
   /** Adds or removes replicas, and waits until the new ones are in the ISR. */
   public static ReplicationChange run(MoveExecutor executor, String name, int count) {
+    return new ReplicationChange(name, count, runAll(executor, Map.of(name, count)));
+  }
+
+  /** Changes several topics with one plan, and returns the number of changed partitions. */
+  public static int runAll(MoveExecutor executor, Map<String, Integer> countByTopic) {
     BalanceInput input = executor.readBalanceInput();
-    if (input.partitions().stream().noneMatch(each -> each.id().topic().equals(name))) {
-      throw new AdminException("There is no topic %s.".formatted(name));
+    Set<String> missing = new TreeSet<>(countByTopic.keySet());
+    input.partitions().forEach(each -> missing.remove(each.id().topic()));
+    if (!missing.isEmpty()) {
+      throw new AdminException("There is no topic %s.".formatted(missing.iterator().next()));
     }
-    Function<BalanceInput, List<Move>> planner =
-        now ->
-            new ReplicaPlan(now.brokers(), now.partitions()).movesToReplicationFactor(name, count);
-    List<Move> moves = planner.apply(input);
+    List<Move> moves = moves(input, countByTopic);
     executor.run(
         new MoveExecutor.Task(
-            Cause.of(Cause.Type.REPLICAS_REQUESTED), planner, (id, _) -> id.topic().equals(name)),
+            Cause.of(Cause.Type.REPLICAS_REQUESTED),
+            now -> moves(now, countByTopic),
+            (id, _) -> countByTopic.containsKey(id.topic())),
         new MoveExecutor.Round(moves, input.moving()));
-    return new ReplicationChange(name, count, moves.size());
+    return moves.size();
+  }
+
+  private static List<Move> moves(BalanceInput input, Map<String, Integer> countByTopic) {
+    return new ReplicaPlan(input.brokers(), input.partitions())
+        .movesToReplicationFactor(countByTopic);
   }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -58,24 +59,45 @@ public final class Reports implements AutoCloseable {
   private static final int FENCED_SILENCE_LIMIT_MS = 300;
 
   /**
-   * How long to wait for the last bootstrap server. The wait is long, because nothing can be shown
-   * without a first response.
+   * How long to wait for a response without which the work cannot go on: that of the last bootstrap
+   * server, or any that a {@link #patient} client needs.
    */
-  private static final int BOOTSTRAP_SILENCE_LIMIT_MS = 5_000;
+  private static final int LONG_SILENCE_LIMIT_MS = 5_000;
 
   private final Properties config;
+  private final int silenceLimitMs;
 
   /** The connections to each node, by {@code host:port}. */
-  private final Map<String, NodeLink> links = new ConcurrentHashMap<>();
+  private final Map<String, NodeLink> links;
 
   /** The brokers that the last response named. */
   private volatile List<Node> known = List.of();
 
-  private volatile boolean isClosed;
+  private final AtomicBoolean isClosed;
 
   /** Creates a client from the configuration of an admin client, without connecting yet. */
   public Reports(Properties config) {
     this.config = config;
+    silenceLimitMs = SILENCE_LIMIT_MS;
+    links = new ConcurrentHashMap<>();
+    isClosed = new AtomicBoolean();
+  }
+
+  private Reports(Reports shared, int silenceLimitMs) {
+    config = shared.config;
+    this.silenceLimitMs = silenceLimitMs;
+    links = shared.links;
+    isClosed = shared.isClosed;
+    known = shared.known;
+  }
+
+  /**
+   * Returns a client that waits five seconds for a silent broker. A view can leave out a slow
+   * broker, but a change would fail without its report. Both clients share their connections, so
+   * closing one closes both.
+   */
+  public Reports patient() {
+    return new Reports(this, LONG_SILENCE_LIMIT_MS);
   }
 
   public String clientId() {
@@ -190,7 +212,7 @@ public final class Reports implements AutoCloseable {
    */
   public Optional<AbstractResponse> request(
       int node, AbstractRequest.Builder<?> request, int limitMs) {
-    return find(node).flatMap(broker -> link(broker).send(request, SILENCE_LIMIT_MS, limitMs));
+    return find(node).flatMap(broker -> link(broker).send(request, silenceLimitMs, limitMs));
   }
 
   private <R> Responses<R> askAtOnce(Collection<Integer> nodes, OperationRequest<R> query) {
@@ -271,8 +293,8 @@ public final class Reports implements AutoCloseable {
         .toList();
   }
 
-  private static int silenceLimitMs(Node node) {
-    return node.isFenced() ? FENCED_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
+  private int silenceLimitMs(Node node) {
+    return node.isFenced() ? FENCED_SILENCE_LIMIT_MS : silenceLimitMs;
   }
 
   /** Refreshes the list of brokers from the first node that responds. */
@@ -299,7 +321,7 @@ public final class Reports implements AutoCloseable {
     for (int i = 0; i < servers.size(); i++) {
       String server = servers.get(i);
       NodeLink link = link(new Node(0, Utils.getHost(server), Utils.getPort(server)));
-      int limitMs = i == servers.size() - 1 ? BOOTSTRAP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
+      int limitMs = i == servers.size() - 1 ? LONG_SILENCE_LIMIT_MS : silenceLimitMs;
       try {
         if (refreshBrokersFrom(link, limitMs)) {
           return;
@@ -359,7 +381,7 @@ public final class Reports implements AutoCloseable {
   private NodeLink link(Node node) {
     NodeLink link =
         links.computeIfAbsent(address(node), _ -> new NodeLink(config, node.host(), node.port()));
-    if (isClosed) {
+    if (isClosed.get()) {
       link.close();
     }
     return link;
@@ -367,7 +389,7 @@ public final class Reports implements AutoCloseable {
 
   @Override
   public void close() {
-    isClosed = true;
+    isClosed.set(true);
     links.values().forEach(NodeLink::close);
   }
 

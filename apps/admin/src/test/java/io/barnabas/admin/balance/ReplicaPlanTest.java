@@ -9,6 +9,7 @@ import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.balancer.plan.BalancePlan.Partition;
 import io.barnabas.balancer.plan.BalancePlan.Status;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -51,17 +52,21 @@ class ReplicaPlanTest {
   @Test
   void newReplicasGoToOtherRacksAndPreferredLeadersStay() {
     List<Partition> partitions = List.of(partition(0, 1), partition(1, 1), partition(2, 1, 3));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("t", 2)))
+    assertThat(
+            targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor(Map.of("t", 2))))
         .containsExactly(List.of(1, 4), List.of(1, 3));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("t", 1)))
+    assertThat(
+            targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor(Map.of("t", 1))))
         .containsExactly(List.of(1));
-    assertThat(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("u", 2)).isEmpty();
+    assertThat(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor(Map.of("u", 2)))
+        .isEmpty();
   }
 
   @Test
   void replicasOnBrokersThatAreAwayGoFirst() {
     List<Partition> partitions = List.of(partition(0, 5, 1, 3), partition(1, 2, 9, 4, 1));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("t", 2)))
+    assertThat(
+            targets(new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor(Map.of("t", 2))))
         .containsExactly(List.of(1, 3), List.of(2, 4));
   }
 
@@ -71,7 +76,8 @@ class ReplicaPlanTest {
     assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).movesToEmptyBroker(3, List.of(3)))
         .isInstanceOf(AdminException.class)
         .hasMessageStartingWith("There is no other broker for a replica of t-0.");
-    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor("t", 5))
+    assertThatThrownBy(
+            () -> new ReplicaPlan(BROKERS, partitions).movesToReplicationFactor(Map.of("t", 5)))
         .isInstanceOf(AdminException.class);
   }
 }

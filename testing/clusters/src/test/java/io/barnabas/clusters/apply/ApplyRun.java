@@ -17,6 +17,7 @@ import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.tools.Tools;
+import io.barnabas.world.simulated.DelayRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -100,6 +101,15 @@ final class ApplyRun extends ClusterRun implements Inputs {
 
   <T> T withPlan(String yaml, Function<Plan, T> use) {
     return tools.once(reports -> use.apply(plan(reports, yaml, Plan.Options.defaults(_ -> {}))));
+  }
+
+  /** Previews a file from a machine whose reports take over a second for each round trip. */
+  List<String> withSlowReports(String yaml) {
+    for (int node : nodes().ids()) {
+      world().slowDown("far", Nodes.machine(node), DelayRange.ofMicros(700_000, 800_000));
+    }
+    return new Tools(this, "far")
+        .once(reports -> lines(plan(reports, yaml, Plan.Options.defaults(_ -> {}))));
   }
 
   List<String> preview(String yaml) {

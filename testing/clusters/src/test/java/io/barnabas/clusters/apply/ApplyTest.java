@@ -246,6 +246,18 @@ class ApplyTest {
   }
 
   @Test
+  void brokersThatTakeSecondsToRespondDoNotFailThePlan() {
+    ApplyRun.run(
+        15,
+        2,
+        run -> {
+          run.apply("topics: {t: {replicas: 1}}");
+          assertThat(run.withSlowReports("topics: {t: {replicas: 2}}"))
+              .contains("  replicas: 1 -> 2");
+        });
+  }
+
+  @Test
   void removingARetentionThatIsLongerThanTheDefaultLosesData() {
     ApplyRun.run(
         9,

@@ -35,8 +35,12 @@ public final class Tools {
   private @Nullable Admin admin;
 
   public Tools(ClusterRun run) {
+    this(run, MACHINE);
+  }
+
+  public Tools(ClusterRun run, String machineName) {
     this.run = run;
-    machine = run.world().machine(MACHINE);
+    machine = run.world().machine(machineName);
   }
 
   /** Runs a command while faults go on. Empty if it fails, or is interrupted. */
