@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
@@ -32,6 +33,9 @@ import org.apache.kafka.common.protocol.Errors;
  * used only once.
  */
 final class PartitionCreation {
+  /** The limit of common file systems. A replica's folder is named TOPIC-PARTITION. */
+  private static final int MAX_FOLDER_NAME_BYTES = 255;
+
   private final ClusterImage image;
   private final CreatePartitions command;
   private final boolean isOfClient;
@@ -91,6 +95,12 @@ final class PartitionCreation {
       throw new InvalidPartitionsException(
           "The topic %s currently has %s partition(s); %s would not be an increase."
               .formatted(topic.name(), existing, growth.partitions()));
+    }
+    if (new TopicPartition(topic.name(), growth.partitions() - 1).toString().length()
+        > MAX_FOLDER_NAME_BYTES) {
+      throw new InvalidPartitionsException(
+          "The topic's name is too long for %s partitions: a folder's name has at most %s bytes."
+              .formatted(growth.partitions(), MAX_FOLDER_NAME_BYTES));
     }
     if (topic.name().equals(TransactionTopic.NAME)) {
       throw new InvalidPartitionsException(
@@ -155,11 +165,12 @@ final class PartitionCreation {
     return placer.place(firstPlace, existing, additional, replicationFactor(topic));
   }
 
+  /** Returns the number of replicas that partition 0 has once a move of it is complete. */
   private static int replicationFactor(TopicImage topic) {
     PartitionImage first = topic.partitions().get(0);
     if (first == null) {
       throw new IllegalStateException("The topic %s has no partition 0".formatted(topic.name()));
     }
-    return first.replicas().size();
+    return first.replicas().size() - first.removingReplicas().size();
   }
 }

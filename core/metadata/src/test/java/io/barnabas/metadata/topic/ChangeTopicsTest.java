@@ -13,12 +13,14 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
+import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import io.barnabas.metadata.topic.CreatePartitions.Growth;
 import io.barnabas.metadata.topic.DeleteTopics.Named;
 import io.barnabas.metadata.topic.DeleteTopics.TopicResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -163,6 +165,36 @@ class ChangeTopicsTest {
     TopicImage topic = image.apply(grow(false, growth).records()).topicByName("a").orElseThrow();
     assertThat(leader(topic, 2)).isEqualTo(2);
     assertThat(leader(topic, 3)).isEqualTo(1);
+  }
+
+  @Test
+  void newPartitionsDoNotCountTheReplicasThatAMoveRemoves() {
+    ClusterImage three = withTopic(ofBrokers(3), "t", 1);
+    int other = leader(three.topicByName("t").orElseThrow(), 0) % 3 + 1;
+    Target move = new Target(new TopicPartition("t", 0), Optional.of(List.of(other)));
+    ClusterImage moving =
+        three.apply(
+            new AlterPartitionReassignments(List.of(move), true).decide(three, 0).records());
+    var growth = new CreatePartitions(List.of(grow("t", 2)), false, PartitionQuota.UNLIMITED);
+
+    ClusterImage grown = moving.apply(growth.decide(moving, 0).records());
+
+    assertThat(grown.topicByName("t").orElseThrow().partitions().values())
+        .extracting(partition -> partition.replicas().size())
+        .containsExactly(2, 1);
+  }
+
+  @Test
+  void noPartitionIsAddedWhoseFolderNameWouldBeTooLong() {
+    String name = "t".repeat(249);
+    ClusterImage longName = withTopic(image, name, 1);
+    var growth =
+        new CreatePartitions(List.of(grow(name, 100_001)), false, PartitionQuota.UNLIMITED);
+
+    CreatePartitions.TopicResult result = growth.decide(longName, 0).response().getFirst();
+
+    assertThat(result.error()).isEqualTo(Errors.INVALID_PARTITIONS);
+    assertThat(result.message()).get().asString().contains("255");
   }
 
   @Test
