@@ -12,9 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.partition.TransactionEnd;
+import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.log.tiered.Upload;
 import io.barnabas.log.tiered.UploadBacklog;
+import io.barnabas.world.World;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -55,6 +57,22 @@ class TieredLogTest {
         assertThat(List.of(upload.baseOffset(), upload.endOffset())).containsExactly(5L, 8L);
       }
     });
+  }
+
+  @Test
+  void uploadedRecordsWithFutureTimestampsLeaveTheDiskByTheTimeOfTheirWrite() {
+    LogConfig oneMinute =
+        Samples.config("remote.storage.enable", "true", "local.retention.ms", "60000");
+    new RestartedLog(oneMinute)
+        .run(log -> {
+          World world = RestartedLog.world(log);
+          long futureMs = world.clock().wallTimeMillis() + TimeUnit.MINUTES.toMillis(30);
+          log.append(Compacted.batch(Compacted.keyed(futureMs, "k", "v")), CLIENT);
+          Samples.flushed(log);
+          assertThat(startAfterRetention(log, OptionalLong.of(1))).isZero();
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(61));
+          assertThat(startAfterRetention(log, OptionalLong.of(1))).isEqualTo(1);
+        });
   }
 
   @Test

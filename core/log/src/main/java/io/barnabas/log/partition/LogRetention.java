@@ -200,7 +200,7 @@ public final class LogRetention implements RetentionLimits {
     }
     LocalRetention local = settings.localRetention().get();
     return (nowMs - now.active().createdMs() > settings.segmentMs()
-            || firstRetainedOffset(nowMs, local.ms(), local.bytes()) >= now.endOffset())
+            || firstLocalOffset(nowMs, local) >= now.endOffset())
         && segments.mayRoll(now, 0);
   }
 
@@ -274,26 +274,37 @@ public final class LogRetention implements RetentionLimits {
       LocalRetention local = settings.localRetention().get();
       OptionalLong uploaded = tieredEnd.get();
       if (uploaded.isPresent() || !settings.cleanupPolicy().contains("delete")) {
-        long from =
-            Math.min(uploaded.orElse(0), firstRetainedOffset(nowMs, local.ms(), local.bytes()));
+        long from = Math.min(uploaded.orElse(0), firstLocalOffset(nowMs, local));
         return Math.max(from, segments.state().startOffset());
       }
     }
-    return firstRetainedOffset(nowMs, settings.retentionMs(), settings.retentionBytes());
+    return firstRetainedOffset(
+        nowMs, settings.retentionMs(), settings.retentionBytes(), Long.MAX_VALUE);
+  }
+
+  /**
+   * Returns the first offset that a tiered log's local retention keeps. Timestamps in the future do
+   * not count, because they would keep uploaded records on the disk until then.
+   */
+  private long firstLocalOffset(long nowMs, LocalRetention local) throws IOException {
+    return firstRetainedOffset(nowMs, local.ms(), local.bytes(), nowMs);
   }
 
   /**
    * Returns the first offset that the given time and size limits keep. It is the base offset of a
    * segment, the log start offset, or the log end offset.
+   *
+   * @param maxTimestampMs a segment with a later timestamp is judged by the time of its last write
    */
-  private long firstRetainedOffset(long nowMs, long retentionMs, long retentionBytes)
-      throws IOException {
+  private long firstRetainedOffset(
+      long nowMs, long retentionMs, long retentionBytes, long maxTimestampMs) throws IOException {
     LogState state = segments.state();
     long surplus = retentionBytes < 0 ? -1 : state.sizeBytes() - retentionBytes;
     for (int i = 0; i < state.segments().size(); i++) {
       Segment segment = state.segments().get(i);
       int bytes = state.bytesOf(i);
-      boolean old = retentionMs >= 0 && nowMs - newestTimestampMs(segment) > retentionMs;
+      boolean old =
+          retentionMs >= 0 && nowMs - newestTimestampMs(segment, maxTimestampMs) > retentionMs;
       boolean tooMuch = surplus >= bytes;
       if (bytes == 0 || (!old && !tooMuch)) {
         return Math.max(segment.baseOffset, state.startOffset());
@@ -303,8 +314,10 @@ public final class LogRetention implements RetentionLimits {
     return state.endOffset();
   }
 
-  private long newestTimestampMs(Segment segment) throws IOException {
+  private long newestTimestampMs(Segment segment, long maxTimestampMs) throws IOException {
     long timestamp = segment.maxTimestamp();
-    return timestamp >= 0 ? timestamp : log.disk.lastModifiedMillis(segment.path(".log"));
+    return timestamp >= 0 && timestamp <= maxTimestampMs
+        ? timestamp
+        : log.disk.lastModifiedMillis(segment.path(".log"));
   }
 }
