@@ -79,7 +79,7 @@ final class ClientInstance {
 
   Errors onPush(Push push, long nowNanos) {
     Errors error = check(push, nowNanos);
-    isTerminating = push.isTerminating();
+    isTerminating |= push.isTerminating() && error == Errors.NONE;
     mustAsk =
         error == Errors.UNKNOWN_SUBSCRIPTION_ID || error == Errors.UNSUPPORTED_COMPRESSION_TYPE;
     return error;

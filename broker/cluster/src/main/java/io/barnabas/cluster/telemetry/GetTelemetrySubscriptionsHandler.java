@@ -51,6 +51,11 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
         request.clientInstanceId().equals(Uuid.ZERO_UUID)
             ? NewIds.generate(randomness)
             : request.clientInstanceId();
+    if (Uuid.RESERVED.contains(id)) {
+      call.respond(
+          new GetTelemetrySubscriptionsResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
+      return;
+    }
     ClientTelemetry.Response outcome = telemetry.subscribe(PushingClient.of(id, call));
     GetTelemetrySubscriptionsResponseData response = new GetTelemetrySubscriptionsResponseData();
     if (outcome.error() == Errors.NONE) {

@@ -192,6 +192,35 @@ class TelemetryHandlersTest {
   }
 
   @Test
+  void onlyAnAcceptedLastPushEndsAClientsPushes() {
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
+        node -> {
+          Telemetry telemetry = new Telemetry(node);
+          telemetry.subscribe("all", "", "a");
+          GetTelemetrySubscriptionsResponseData old = telemetry.ask(Uuid.ZERO_UUID);
+          telemetry.subscribe("all", "", "*");
+          assertThat(telemetry.push(push(old, "1").setTerminating(true)))
+              .isEqualTo(Errors.UNKNOWN_SUBSCRIPTION_ID);
+          GetTelemetrySubscriptionsResponseData told = telemetry.ask(old.clientInstanceId());
+          assertThat(telemetry.push(push(told, "2").setTerminating(true))).isEqualTo(Errors.NONE);
+          for (String late : List.of("3", "4")) {
+            telemetry.sleepAnInterval();
+            assertThat(telemetry.push(push(told, late))).isEqualTo(Errors.INVALID_REQUEST);
+          }
+        });
+  }
+
+  @Test
+  void aReservedInstanceIdIsRefusedAtOnce() {
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
+        node ->
+            assertThat(new Telemetry(node).ask(Uuid.ONE_UUID).errorCode())
+                .isEqualTo(Errors.INVALID_REQUEST.code()));
+  }
+
+  @Test
   void onlyMetricsOfTheClientsSubscriptionsAreKept() {
     ControlNode.run(
         SettingCatalog.of(TelemetryFeature.SETTINGS),

@@ -120,11 +120,15 @@ public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> 
 
     /** The stored form of the credential, which does not reveal the password. */
     StoredScramCredential credential() {
-      if (saltedPassword.bytes().length == 0) {
-        throw new UnacceptableCredentialException("The salted password must not be empty");
-      }
       try {
         ScramFormatter formatter = new ScramFormatter(mechanism(user));
+        // No password could match a salted password of another length.
+        int digestBytes = formatter.hash(new byte[0]).length;
+        if (saltedPassword.bytes().length != digestBytes) {
+          throw new UnacceptableCredentialException(
+              "The salted password of %s must have %s bytes"
+                  .formatted(user.mechanism().mechanismName(), digestBytes));
+        }
         byte[] clientKey = formatter.clientKey(saltedPassword.bytes());
         return new StoredScramCredential(
             salt.bytes(),

@@ -32,7 +32,10 @@ class AlterScramCredentialsTest {
 
   private static Upsertion upsertion(String name, int mechanism, int iterations) {
     return new Upsertion(
-        user(name, mechanism), iterations, new Secret(SALT), new Secret(new byte[] {1}));
+        user(name, mechanism),
+        iterations,
+        new Secret(SALT),
+        new Secret(new byte[mechanism == 2 ? 64 : 32]));
   }
 
   private static Decision<List<UserResult>> decide(List<Upsertion> upsertions) {
@@ -71,7 +74,12 @@ class AlterScramCredentialsTest {
         List.of(new Upsertion(user("u", 1), 8192, new Secret(SALT), new Secret(new byte[0]))),
         List.of(),
         unacceptable,
-        "The salted password must not be empty");
+        "must have 32 bytes");
+    assertRefused(
+        List.of(new Upsertion(user("u", 2), 8192, new Secret(SALT), new Secret(new byte[32]))),
+        List.of(),
+        unacceptable,
+        "The salted password of SCRAM-SHA-512 must have 64 bytes");
     assertRefused(none, List.of(user("u", 0)), mechanism, "Unknown SCRAM");
     assertRefused(none, List.of(user("", 1)), unacceptable, "must not be empty");
     assertRefused(none, List.of(user("u", 2)), Errors.RESOURCE_NOT_FOUND, "does not exist");

@@ -57,7 +57,7 @@ public final class ClientMetricsSettings {
     Map<String, Object> values = DEFINITIONS.parse(own);
     Map<String, Pattern> match = new TreeMap<>();
     for (String text : strings(values.get(MATCH))) {
-      String[] parts = text.split("=", -1);
+      String[] parts = text.split("=", 2);
       match.put(parts[0].trim(), Pattern.compile(parts[1].trim()));
     }
     int intervalMs = values.get(INTERVAL) instanceof Integer ms ? ms : DEFAULT_INTERVAL_MS;
@@ -134,7 +134,7 @@ public final class ClientMetricsSettings {
   }
 
   private static void checkPattern(String text) {
-    String[] parts = text.split("=", -1);
+    String[] parts = text.split("=", 2);
     if (parts.length != 2 || !MATCHED.contains(parts[0].trim())) {
       throw illegal(text);
     }

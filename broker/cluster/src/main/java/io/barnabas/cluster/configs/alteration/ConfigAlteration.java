@@ -32,6 +32,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,7 @@ final class ConfigAlteration {
     Map<String, String> after = new TreeMap<>(replacesAll ? Map.of() : before);
     for (Op op : change.ops()) {
       apply(op, target, after);
+      checkLength(op.name(), after.getOrDefault(op.name(), ""));
     }
     target.validate(after, changedNames(before, after));
     ShareGroupSettings.checkLevel(image, after);
@@ -116,6 +118,14 @@ final class ConfigAlteration {
               change.resource(), name, Optional.ofNullable(after.get(name))));
     }
     return changes;
+  }
+
+  /** Refuses a value that APPEND has made too long for a DescribeConfigs response. */
+  private static void checkLength(String name, String value) {
+    if (Utils.utf8Length(value) > Short.MAX_VALUE) {
+      throw new InvalidConfigurationException(
+          "The value of %s may have at most %s bytes.".formatted(name, Short.MAX_VALUE));
+    }
   }
 
   private static Set<String> changedNames(Map<String, String> before, Map<String, String> after) {

@@ -286,12 +286,21 @@ class AlterConfigsTest {
         "metrics | 'a,,b' | INVALID_CONFIG | values must not be empty",
         "match | 'client_id=a.*,client_source_port=1' | NONE | -",
         "match | 'client_id=(' | INVALID_CONFIG | Illegal client matching pattern: client_id=(",
+        "match | client_id=team=shop | NONE | -",
         "match | foo=bar | INVALID_CONFIG | Illegal client matching pattern: foo=bar",
         "match | bad | INVALID_CONFIG | Illegal client matching pattern: bad",
         "nope | 1 | INVALID_REQUEST | Unknown client metrics configuration: nope",
       })
   void settingsOfSubscriptions(String name, String value, Errors error, String refusal) {
     check(METRICS, name, value, error, refusal);
+  }
+
+  /** No DescribeConfigs response could carry such a value. Only APPEND can build one. */
+  @Test
+  void aValueWithMoreBytesThanTheProtocolCarriesIsRefused() {
+    assertThat(only(METRICS, set("metrics", "a".repeat(32_767))).error()).isEqualTo(Errors.NONE);
+    check(
+        METRICS, "metrics", "\u00e9".repeat(16_384), Errors.INVALID_CONFIG, "at most 32767 bytes");
   }
 
   private void check(
