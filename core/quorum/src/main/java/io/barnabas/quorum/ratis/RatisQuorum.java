@@ -163,6 +163,7 @@ public final class RatisQuorum implements Quorum {
                     new Recipient(
                         PeerNames.peerId(self),
                         () -> node().hasVoterRole(),
+                        () -> node().termAfterPendingVote(),
                         snapshot -> node().followSenderOf(snapshot),
                         () -> node().hasUnflushedEntries(),
                         snapshot -> node().prepareForSnapshot(snapshot),

@@ -406,6 +406,17 @@ public final class RaftNode {
   }
 
   /**
+   * Returns the current term of a Raft server that has started. It takes the server's lock, under
+   * which a vote first compares the logs and only then raises the term.
+   */
+  public long termAfterPendingVote() {
+    RaftServer.Division current = Objects.requireNonNull(division, "Raft has not started");
+    synchronized (current) {
+      return current.getInfo().getCurrentTerm();
+    }
+  }
+
+  /**
    * Returns whether any entry is not fsynced yet. That includes the entries that this node appended
    * while it was the leader.
    */

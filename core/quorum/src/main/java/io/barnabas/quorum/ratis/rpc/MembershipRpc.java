@@ -9,6 +9,7 @@ import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import io.barnabas.quorum.ratis.transport.Recipient;
 import io.barnabas.quorum.ratis.transport.RecipientCheck;
 import io.barnabas.quorum.ratis.transport.ReconnectingChannel;
+import io.barnabas.quorum.ratis.transport.TermCheck;
 import io.barnabas.world.Clock;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
@@ -225,7 +226,8 @@ public final class MembershipRpc implements Closeable {
         return next.startCall(call, headers);
       }
       if (RAFT_SERVICE.equals(service) && gate.isOpen()) {
-        return new RecipientCheck<>(self, gate, call, next.startCall(call, headers));
+        return new RecipientCheck<>(
+            self, gate, call, TermCheck.startCall(self, call, headers, next));
       }
       Status refusal =
           RAFT_SERVICE.equals(service)

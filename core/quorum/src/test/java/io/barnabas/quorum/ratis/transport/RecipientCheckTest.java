@@ -36,6 +36,7 @@ class RecipientCheckTest {
       new Recipient(
           RaftPeerId.valueOf("1"),
           () -> true,
+          () -> 1,
           _ -> true,
           () -> false,
           snapshot -> snapshot,
@@ -171,6 +172,7 @@ class RecipientCheckTest {
           new Recipient(
               SELF.id(),
               SELF.votes(),
+              SELF.currentTerm(),
               SELF.followSender(),
               SELF.hasUnflushedEntries(),
               SELF.prepareForSnapshot(),
@@ -255,6 +257,7 @@ class RecipientCheckTest {
           new Recipient(
               SELF.id(),
               SELF.votes(),
+              SELF.currentTerm(),
               SELF.followSender(),
               () -> elapsedNanos.getAsLong() < SECOND_NANOS,
               SELF.prepareForSnapshot(),
@@ -285,6 +288,7 @@ class RecipientCheckTest {
         new Recipient(
             SELF.id(),
             SELF.votes(),
+            SELF.currentTerm(),
             _ -> follows,
             SELF.hasUnflushedEntries(),
             SELF.prepareForSnapshot(),
