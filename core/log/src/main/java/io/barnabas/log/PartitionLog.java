@@ -27,9 +27,11 @@ import io.barnabas.log.tiered.LogUploads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -134,12 +136,19 @@ public final class PartitionLog {
    * parallel on flusher threads.
    */
   public static void flushForAcknowledgement(List<PartitionLog> logs) {
+    Set<DataDirectory> written = new HashSet<>();
     for (int i = 0; i < logs.size(); i++) {
       LogFlushes flushes = logs.get(i).parts.flushes();
-      if (i < logs.size() - 1 && flushes.needsFsync()) {
+      if (!flushes.needsFsync()) {
+        // One write covers all logs of a directory. A second one would wait for the records that
+        // other threads have added meanwhile.
+        if (written.add(logs.get(i).directory())) {
+          flushes.writeJournal();
+        }
+      } else if (i < logs.size() - 1) {
         flushes.scheduleFsync();
       } else {
-        flushes.flushForAcknowledgement();
+        flushes.flush();
       }
     }
   }

@@ -10,6 +10,7 @@ import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.world.Durations;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
@@ -27,6 +28,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -257,6 +259,39 @@ class JournalLoadTest {
           assertThat(areCovered()).startsWith(true, false, true, false);
           sleepSeconds(120);
           assertThat(areCovered()).startsWith(true, true, true, true);
+        });
+  }
+
+  /** A producer begins a new round during each write, so the journal is never idle. */
+  @Test
+  void aFollowerWaitsForOneJournalWriteHoweverManyPartitionsItHasFetched() {
+    run(
+        101,
+        () -> {
+          List<PartitionLog> fetched = logs.subList(0, 100);
+          AtomicBoolean isProducing = new AtomicBoolean(true);
+          disk.slowDown(new DelayRange(50_000_000, 50_000_000));
+          fetched.forEach(log -> append(log, Origin.FOLLOWER));
+          WorldThread producer =
+              world
+                  .threads()
+                  .startPlatform(
+                      "producer",
+                      () -> {
+                        while (isProducing.get()) {
+                          append(logs.getLast(), Origin.CLIENT);
+                          world.threads().sleep(1_000_000);
+                        }
+                      });
+          Durations writes = world.counters().durations("journal-write-time");
+          long before = writes.count();
+
+          PartitionLog.flushForAcknowledgement(fetched);
+
+          assertThat(writes.count() - before).isEqualTo(1);
+          assertThat(whenFlushed(fetched)).isDone();
+          isProducing.set(false);
+          producer.join();
         });
   }
 

@@ -538,16 +538,9 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     }
   }
 
-  /**
-   * Makes the appended records durable on the calling thread: by an fsync if some bypassed the
-   * journal, and otherwise by a journal write.
-   */
-  public void flushForAcknowledgement() {
-    if (needsFsync()) {
-      flush();
-    } else {
-      journal.write();
-    }
+  /** Writes the waiting journal entries of all the directory's logs on the calling thread. */
+  public void writeJournal() {
+    journal.write();
   }
 
   /**
