@@ -9,7 +9,6 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -105,7 +104,10 @@ public record AclIndex(
    * Returns the ACLs with exactly this pattern and principal. A wildcard principal is not expanded.
    */
   public Collection<AclBinding> rules(ResourcePattern pattern, String principal) {
-    @Nullable PMap<Uuid, AclBinding> found = rules.get(new Key(pattern, principal));
-    return found == null ? List.of() : found.values();
+    return rulesById(pattern, principal).values();
+  }
+
+  PMap<Uuid, AclBinding> rulesById(ResourcePattern pattern, String principal) {
+    return rules.getOrDefault(new Key(pattern, principal), NONE);
   }
 }

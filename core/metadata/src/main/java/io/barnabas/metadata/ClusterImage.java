@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.pcollections.HashTreePMap;
+import org.pcollections.IntTreePMap;
 import org.pcollections.OrderedPSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
@@ -15,6 +17,8 @@ import org.pcollections.PSet;
  * unchanged parts with the old one.
  *
  * @param version the number of batches of metadata records that have been applied
+ * @param collidableNames the sorted topic names with a dot or an underscore, by {@link
+ *     #collisionKey}
  * @param deletedTopics the IDs of the last {@link #MAX_DELETED_TOPICS} deleted topics, the oldest
  *     first. They tell a returning broker that it may delete its replicas of them
  * @param lastBrokerEpoch the highest epoch that any broker has had, so that no epoch is assigned
@@ -30,6 +34,7 @@ public record ClusterImage(
     String clusterId,
     PMap<String, Uuid> topicIds,
     PMap<Uuid, TopicImage> topics,
+    PMap<Integer, List<String>> collidableNames,
     PSet<Uuid> deletedTopics,
     PMap<Integer, MetadataRecord.BrokerImage> brokers,
     long lastBrokerEpoch,
@@ -74,6 +79,7 @@ public record ClusterImage(
             clusterId,
             HashTreePMap.empty(),
             HashTreePMap.empty(),
+            IntTreePMap.empty(),
             OrderedPSet.empty(),
             HashTreePMap.empty(),
             0,
@@ -100,6 +106,20 @@ public record ClusterImage(
 
   public Optional<TopicImage> topicById(Uuid id) {
     return Optional.ofNullable(topics.get(id));
+  }
+
+  /** Returns a topic whose name equals this one if dots and underscores count as the same. */
+  public Optional<String> collidingTopic(String name) {
+    return collidableNames.getOrDefault(collisionKey(name), List.of()).stream()
+        .filter(other -> Topic.hasCollision(name, other))
+        .findFirst();
+  }
+
+  /**
+   * Colliding names have the same key. It is a hash, so that no second name is kept in the heap.
+   */
+  static int collisionKey(String name) {
+    return Topic.unifyCollisionChars(name).hashCode();
   }
 
   public Optional<PartitionImage> partition(Uuid topicId, int partition) {

@@ -1,9 +1,12 @@
 package io.barnabas.metadata;
 
 import io.barnabas.metadata.MirrorsImage.MirroredGroup;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -17,6 +20,7 @@ final class ImageChange {
   private final String clusterId;
   private PMap<String, Uuid> topicIds;
   private PMap<Uuid, TopicImage> topics;
+  private PMap<Integer, List<String>> collidableNames;
   private PSet<Uuid> deletedTopics;
   private PMap<Integer, MetadataRecord.BrokerImage> brokers;
   private long lastBrokerEpoch;
@@ -40,6 +44,7 @@ final class ImageChange {
     clusterId = before.clusterId();
     topicIds = before.topicIds();
     topics = before.topics();
+    collidableNames = before.collidableNames();
     deletedTopics = before.deletedTopics();
     brokers = before.brokers();
     lastBrokerEpoch = before.lastBrokerEpoch();
@@ -59,6 +64,7 @@ final class ImageChange {
         clusterId,
         topicIds,
         topics,
+        collidableNames,
         deletedTopics,
         brokers,
         lastBrokerEpoch,
@@ -219,6 +225,21 @@ final class ImageChange {
     topicIds = topicIds.plus(record.name(), record.id());
     topics =
         topics.plus(record.id(), new TopicImage(record.name(), record.id(), HashTreePMap.empty()));
+    updateCollidableNames(record.name());
+  }
+
+  /** Updates the index of collidable names after the topic with this name has come or gone. */
+  private void updateCollidableNames(String name) {
+    if (Topic.hasCollisionChars(name)) {
+      int key = ClusterImage.collisionKey(name);
+      List<String> names =
+          Stream.concat(collidableNames.getOrDefault(key, List.of()).stream(), Stream.of(name))
+              .filter(topicIds::containsKey)
+              .sorted()
+              .toList();
+      collidableNames =
+          names.isEmpty() ? collidableNames.minus(key) : collidableNames.plus(key, names);
+    }
   }
 
   private void add(MetadataRecord.PartitionAdded record) {
@@ -307,6 +328,7 @@ final class ImageChange {
     }
     topicIds = topicIds.minus(topic.name());
     topics = topics.minus(topic.id());
+    updateCollidableNames(topic.name());
     configs = configs.minus(resource);
   }
 

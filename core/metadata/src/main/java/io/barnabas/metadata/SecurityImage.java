@@ -1,10 +1,15 @@
 package io.barnabas.metadata;
 
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -32,6 +37,27 @@ public record SecurityImage(
           HashTreePMap.empty(),
           HashTreePMap.empty(),
           false);
+
+  public boolean hasAcl(AclBinding acl) {
+    return aclIndex.rules(acl.pattern(), acl.entry().principal()).contains(acl);
+  }
+
+  /**
+   * Returns the ACLs that match a filter, with their IDs. A filter that names one resource pattern
+   * and one principal is looked up in the index; any other visits all ACLs.
+   */
+  public Stream<Map.Entry<Uuid, AclBinding>> aclsMatching(AclBindingFilter filter) {
+    ResourcePatternFilter resource = filter.patternFilter();
+    String principal = filter.entryFilter().principal();
+    Map<Uuid, AclBinding> candidates =
+        principal != null && resource.matchesAtMostOne() && resource.patternType().isSpecific()
+            ? aclIndex.rulesById(
+                new ResourcePattern(
+                    resource.resourceType(), resource.name(), resource.patternType()),
+                principal)
+            : acls;
+    return candidates.entrySet().stream().filter(acl -> filter.matches(acl.getValue()));
+  }
 
   public SecurityImage with(MetadataRecord.AclAdded record) {
     SecurityImage without = with(new MetadataRecord.AclRemoved(record.id()));

@@ -3,21 +3,31 @@ package io.barnabas.cluster.topics;
 import static io.barnabas.api.simulated.ControlNode.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.InterceptedCall;
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.FakeCall;
+import io.barnabas.api.simulated.Images;
 import io.barnabas.cluster.configs.ConfigsFeature;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.settings.GroupBounds;
+import io.barnabas.net.Call;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.SettingCatalog;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
@@ -25,6 +35,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
@@ -76,12 +87,15 @@ class ControlHandlersTest {
               .setResourceName(name.apply(i))
               .setConfigurationKeys(null));
     }
-    return ask(
-            node.handler(ApiKeys.DESCRIBE_CONFIGS),
-            DESCRIBE_CONFIGS,
-            new DescribeConfigsRequestData().setResources(resources),
-            DescribeConfigsResponseData.class)
-        .results();
+    // The call itself would return a copy of the response, which shares no objects.
+    List<DescribeConfigsResult> results = new ArrayList<>();
+    Call call =
+        new InterceptedCall(
+            new FakeCall(DESCRIBE_CONFIGS),
+            response -> results.addAll(((DescribeConfigsResponseData) response).results()));
+    node.handler(ApiKeys.DESCRIBE_CONFIGS)
+        .handle(new DescribeConfigsRequestData().setResources(resources), call);
+    return results;
   }
 
   @Test
@@ -200,5 +214,59 @@ class ControlHandlersTest {
           .hasSize(10_001)
           .allMatch(r -> r.errorCode() == Errors.INVALID_REQUEST.code());
     });
+  }
+
+  @Test
+  void aNewNameIsCheckedForCollisionsWithoutVisitingAllTopics() {
+    ClusterImage image = Images.ofBrokers(1);
+    for (int i = 0; i < 5_000; i++) {
+      image = image.apply(List.of(new MetadataRecord.TopicCreated("t." + i, new Uuid(9, i))));
+    }
+    ClusterImage large = image;
+
+    long withDotBytes = Heaps.allocatedBy(() -> Images.withTopic(large, "a.b", 1));
+    long withoutBytes = Heaps.allocatedBy(() -> Images.withTopic(large, "a-b", 1));
+
+    assertThat(withDotBytes - withoutBytes).isLessThan(large.topics().size());
+  }
+
+  @Test
+  void resourcesShareTheEqualEntriesOfADescription() {
+    run(node -> {
+      int count = 200;
+      CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
+      for (int i = 0; i < count; i++) {
+        var topic =
+            new CreatableTopic()
+                .setName("t" + i)
+                .setNumPartitions(1)
+                .setReplicationFactor((short) 1);
+        topic.configs().add(new CreatableTopicConfig().setName("retention.ms").setValue("1" + i));
+        request.topics().add(topic);
+      }
+      ask(
+          node.handler(ApiKeys.CREATE_TOPICS),
+          CREATE_TOPICS,
+          request,
+          CreateTopicsResponseData.class);
+
+      var topics = describe(node, ConfigResource.Type.TOPIC, count, i -> "t" + i);
+      var groups = describe(node, ConfigResource.Type.GROUP, count, i -> "g" + i);
+
+      for (int i = 0; i < count; i++) {
+        assertThat(topics.get(i).configs())
+            .filteredOn(entry -> entry.name().equals("retention.ms"))
+            .extracting(DescribeConfigsResourceResult::value)
+            .containsExactly("1" + i);
+      }
+      assertThat(entryObjects(topics)).isEqualTo(topics.getFirst().configs().size() + count - 1);
+      assertThat(entryObjects(groups)).isEqualTo(groups.getFirst().configs().size());
+    });
+  }
+
+  private static int entryObjects(List<DescribeConfigsResult> results) {
+    Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
+    results.forEach(result -> objects.addAll(result.configs()));
+    return objects.size();
   }
 }

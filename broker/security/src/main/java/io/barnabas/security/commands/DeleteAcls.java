@@ -47,11 +47,9 @@ public record DeleteAcls(List<AclBindingFilter> filters)
         continue;
       }
       List<AclBinding> matching = new ArrayList<>();
-      for (Map.Entry<Uuid, AclBinding> acl : image.security().acls().entrySet()) {
-        if (filter.matches(acl.getValue())) {
-          matching.add(acl.getValue());
-          repeatedBytes += removed.add(acl.getKey()) ? 0 : bytesOf(acl.getValue());
-        }
+      for (Map.Entry<Uuid, AclBinding> acl : image.security().aclsMatching(filter).toList()) {
+        matching.add(acl.getValue());
+        repeatedBytes += removed.add(acl.getKey()) ? 0 : bytesOf(acl.getValue());
       }
       if (repeatedBytes > MAX_REPEATED_BYTES) {
         throw new PolicyViolationException(

@@ -34,7 +34,7 @@ final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
   DescribeAclsHandler(Supplier<ClusterImage> images) {
     this(filter ->
         CompletableFuture.completedFuture(
-            images.get().security().acls().values().stream().filter(filter::matches).toList()));
+            images.get().security().aclsMatching(filter).map(Map.Entry::getValue).toList()));
   }
 
   /** Creates a handler that gets the matching ACLs from a function. */

@@ -7,7 +7,11 @@ import io.barnabas.api.simulated.Images;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.security.CreateAcls;
+import io.barnabas.world.simulated.fixtures.Heaps;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -142,5 +146,59 @@ class AclCommandsTest {
         .hasSize(10);
     DeleteAcls many = new DeleteAcls(Collections.nCopies(10_000, AclBindingFilter.ANY));
     assertThatThrownBy(() -> many.decide(image, 0)).isInstanceOf(PolicyViolationException.class);
+  }
+
+  @Test
+  void changingOneAclDoesNotVisitTheOthers() {
+    AclBinding[] all = new AclBinding[5_000];
+    Arrays.setAll(all, number -> onTopic("t" + number, PatternType.LITERAL));
+    ClusterImage image = empty.apply(create(empty, all).records());
+    DeleteAcls deletion = new DeleteAcls(List.of(all[7].toFilter()));
+
+    assertThat(create(image, all[7]).records()).isEmpty();
+    assertThat(deletion.decide(image, 0).response().getFirst().removed()).containsExactly(all[7]);
+    assertThat(
+            List.of(
+                Heaps.allocatedBy(() -> create(image, all[7])),
+                Heaps.allocatedBy(() -> deletion.decide(image, 0))))
+        .allMatch(bytes -> bytes < all.length, "less than a byte for each ACL");
+  }
+
+  @Test
+  void everyKindOfFilterRemovesExactlyTheAclsThatItMatches() {
+    List<AclBinding> all = new ArrayList<>();
+    List<AclBindingFilter> filters = new ArrayList<>();
+    for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.ANY)) {
+      for (PatternType pattern : EnumSet.complementOf(EnumSet.of(PatternType.UNKNOWN))) {
+        for (String name : Arrays.asList("a", "ab", "*", null)) {
+          for (String principal : Arrays.asList("User:a", "User:*", null)) {
+            for (String host : Arrays.asList("*", "10.0.0.1", null)) {
+              var filter =
+                  new AclBindingFilter(
+                      new ResourcePatternFilter(type, name, pattern),
+                      new AccessControlEntryFilter(
+                          principal, host, AclOperation.READ, AclPermissionType.ALLOW));
+              filters.add(filter);
+              if (filter.matchesAtMostOne() && pattern.isSpecific()) {
+                all.add(
+                    rule(
+                        type,
+                        filter.patternFilter().name(),
+                        pattern,
+                        filter.entryFilter().principal(),
+                        filter.entryFilter().host()));
+              }
+            }
+          }
+        }
+      }
+    }
+    ClusterImage image = empty.apply(create(empty, all.toArray(AclBinding[]::new)).records());
+
+    for (AclBindingFilter filter : filters) {
+      assertThat(new DeleteAcls(List.of(filter)).decide(image, 0).response().getFirst().removed())
+          .as("%s", filter)
+          .containsExactlyInAnyOrderElementsOf(all.stream().filter(filter::matches).toList());
+    }
   }
 }

@@ -195,7 +195,7 @@ final class Restore {
 
   private static boolean isPresentAcl(MetadataRecord record, ClusterImage image) {
     return record instanceof MetadataRecord.AclAdded added
-        && image.security().acls().containsValue(added.binding());
+        && image.security().hasAcl(added.binding());
   }
 
   private void restoreSchemas() throws IOException {

@@ -35,13 +35,13 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
   /** Validates and adds the ACLs, and responds with one result for each, in the same order. */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
-    Set<AclBinding> present = new HashSet<>(image.security().acls().values());
+    Set<AclBinding> added = new HashSet<>();
     List<MetadataRecord> records = new ArrayList<>();
     List<Result> results = new ArrayList<>();
     for (AclBinding binding : bindings) {
       try {
         validate(binding);
-        if (present.add(binding)) {
+        if (!image.security().hasAcl(binding) && added.add(binding)) {
           records.add(new MetadataRecord.AclAdded(newIds.get(), binding));
         }
         results.add(new Result(Errors.NONE, Optional.empty()));

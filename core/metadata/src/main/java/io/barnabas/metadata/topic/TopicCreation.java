@@ -59,7 +59,7 @@ final class TopicCreation {
   private final CreateTopics command;
   private final ReplicaPlacer placer;
   private final Elections elections;
-  private final Map<String, String> namesByUnified = new HashMap<>();
+  private final Map<String, String> newNamesByUnified = new HashMap<>();
   private final Set<Uuid> newIds = new HashSet<>();
   private final List<MetadataRecord> records = new ArrayList<>();
   private int partitionsAdded;
@@ -76,7 +76,6 @@ final class TopicCreation {
     Map<String, Long> mentions =
         command.topics().stream()
             .collect(Collectors.groupingBy(NewTopic::name, Collectors.counting()));
-    indexCollidingNames();
     Map<String, TopicResult> results = new LinkedHashMap<>();
     for (NewTopic topic : command.topics()) {
       if (!results.containsKey(topic.name())) {
@@ -85,18 +84,6 @@ final class TopicCreation {
     }
     return new Decision<>(
         command.validateOnly() ? List.of() : records, List.copyOf(results.values()));
-  }
-
-  /**
-   * Indexes the existing topic names that could collide with a new one. Only names with a dot or an
-   * underscore can collide.
-   */
-  private void indexCollidingNames() {
-    if (command.topics().stream().anyMatch(topic -> Topic.hasCollisionChars(topic.name()))) {
-      image.topicIds().keySet().stream()
-          .filter(Topic::hasCollisionChars)
-          .forEach(name -> namesByUnified.put(Topic.unifyCollisionChars(name), name));
-    }
   }
 
   private TopicResult result(NewTopic topic, long mentions) {
@@ -127,9 +114,7 @@ final class TopicCreation {
     command.quota().charge(placed.size());
     partitionsAdded += placed.size();
     Uuid id = newId();
-    if (Topic.hasCollisionChars(topic.name())) {
-      namesByUnified.put(Topic.unifyCollisionChars(topic.name()), topic.name());
-    }
+    newNamesByUnified.put(Topic.unifyCollisionChars(topic.name()), topic.name());
     addRecords(topic.name(), id, placed, configs);
     records.addAll(ManualAssignment.pinRecords(image, id, 0, topic.assignments().size()));
     return new TopicResult(
@@ -181,7 +166,7 @@ final class TopicCreation {
               .formatted(name, ReleaseLevels.TIERED_STORAGE, Features.RELEASE));
     }
     String similar =
-        Topic.hasCollisionChars(name) ? namesByUnified.get(Topic.unifyCollisionChars(name)) : null;
+        image.collidingTopic(name).orElse(newNamesByUnified.get(Topic.unifyCollisionChars(name)));
     if (similar != null) {
       throw new InvalidTopicException(
           "Topic '%s' collides with existing topic: %s".formatted(name, similar));

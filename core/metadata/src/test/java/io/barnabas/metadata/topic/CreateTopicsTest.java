@@ -12,6 +12,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.settings.TopicSetting;
@@ -235,5 +236,28 @@ class CreateTopicsTest {
     return new CreateTopics(
             List.of(topics), validateOnly, DEFAULTS, ids(1), PartitionQuota.UNLIMITED)
         .decide(image, 0);
+  }
+
+  @Test
+  void aNameCollidesUntilTheLastSimilarTopicIsDeleted() {
+    // Kafka's early releases allowed such topics, and a takeover keeps them.
+    Uuid first = new Uuid(9, 1);
+    Uuid second = new Uuid(9, 2);
+    ClusterImage both =
+        image.apply(
+            List.of(
+                new MetadataRecord.TopicCreated("a.b_c", first),
+                new MetadataRecord.TopicCreated("a_b_c", second)));
+    ClusterImage one = both.apply(List.of(new MetadataRecord.TopicDeleted(second)));
+    ClusterImage none = one.apply(List.of(new MetadataRecord.TopicDeleted(first)));
+
+    assertThat(one.collidingTopic("a.b.c")).contains("a.b_c");
+    assertThat(none.collidingTopic("a.b.c")).isEmpty();
+    assertThat(none.atVersion(image.version())).isEqualTo(image);
+  }
+
+  @Test
+  void namesWithEqualHashCodesDoNotCollide() {
+    assertThat(withTopic(image, "Aa.x", 1).collidingTopic("BB.x")).isEmpty();
   }
 }
