@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigDef;
@@ -25,12 +26,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists settings with their values and sources for DescribeConfigs, as of one metadata image. An
  * instance serves one response on one thread, because it caches the topic defaults.
+ *
+ * <p>Topics and groups have dozens of settings each, most of which have the same value everywhere.
+ * Their descriptions share the equal entries, so that a response about all of them takes less heap
+ * than they do themselves.
  */
 public final class ConfigDescriber {
   private final LiveSettings settings;
   private final ClusterImage image;
   private final Map<String, String> topicDefaults;
   private final Map<String, List<Value>> valuesForTopics = new HashMap<>();
+  private final Map<String, ConfigDef.ConfigKey> topicKeys =
+      TopicSettings.definitions().configKeys();
+  private final List<ConfigDef.ConfigKey> groupKeys = sorted(GroupSettings.definitions());
+  private final Map<TopicSetting, DescribeConfigsResourceResult> topicEntries = new HashMap<>();
+  private final Map<GroupSetting, DescribeConfigsResourceResult> groupEntries = new HashMap<>();
+
+  /** A setting of a group, with the group's own value if it has one. */
+  private record GroupSetting(ConfigDef.ConfigKey key, Optional<String> own) {}
 
   public ConfigDescriber(LiveSettings settings, ClusterImage image) {
     this.settings = settings;
@@ -41,28 +54,25 @@ public final class ConfigDescriber {
   /** All settings of a topic. */
   List<DescribeConfigsResourceResult> describeTopic(String name) {
     Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, name));
-    Map<String, ConfigDef.ConfigKey> keys = TopicSettings.definitions().configKeys();
-    List<DescribeConfigsResourceResult> all = new ArrayList<>();
-    for (TopicSetting setting :
-        TopicSettings.effective(own, TopicSettings.inheritedBy(name, topicDefaults))) {
-      List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
-      if (setting.source() == TopicSetting.Source.TOPIC) {
-        synonyms.add(synonym(setting.name(), setting.value(), ConfigSource.TOPIC_CONFIG));
-      }
-      valuesForTopic(setting).forEach(v -> synonyms.add(synonym(v)));
-      if (synonyms.isEmpty()) {
-        synonyms.add(synonym(setting.name(), setting.value(), ConfigSource.DEFAULT_CONFIG));
-      }
-      ConfigDef.ConfigKey key = keys.get(setting.name());
-      if (key != null) {
-        all.add(
-            result(setting.name(), Optional.of(setting.value()), synonyms)
-                .setConfigSource(source(setting).id())
-                .setConfigType(type(key.type))
-                .setDocumentation(key.documentation));
-      }
+    return TopicSettings.effective(own, TopicSettings.inheritedBy(name, topicDefaults)).stream()
+        .map(setting -> topicEntries.computeIfAbsent(setting, this::describe))
+        .toList();
+  }
+
+  private DescribeConfigsResourceResult describe(TopicSetting setting) {
+    List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
+    if (setting.source() == TopicSetting.Source.TOPIC) {
+      synonyms.add(synonym(setting.name(), setting.value(), ConfigSource.TOPIC_CONFIG));
     }
-    return all;
+    valuesForTopic(setting).forEach(v -> synonyms.add(synonym(v)));
+    if (synonyms.isEmpty()) {
+      synonyms.add(synonym(setting.name(), setting.value(), ConfigSource.DEFAULT_CONFIG));
+    }
+    ConfigDef.ConfigKey key = Objects.requireNonNull(topicKeys.get(setting.name()));
+    return result(setting.name(), Optional.of(setting.value()), synonyms)
+        .setConfigSource(source(setting).id())
+        .setConfigType(type(key.type))
+        .setDocumentation(key.documentation);
   }
 
   /** Where the value of a topic's setting comes from. */
@@ -141,26 +151,26 @@ public final class ConfigDescriber {
    */
   List<DescribeConfigsResourceResult> describeGroup(String name) {
     Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.GROUP, name));
-    List<DescribeConfigsResourceResult> all = new ArrayList<>();
-    for (ConfigDef.ConfigKey key : sorted(GroupSettings.definitions())) {
-      @Nullable String typed = own.get(key.name);
-      if (typed == null && key.internalConfig) {
-        continue;
-      }
-      @Nullable String value = typed == null ? null : GroupSettings.canonicalValue(key.name, typed);
-      List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
-      if (value != null) {
-        synonyms.add(synonym(key.name, value, ConfigSource.GROUP_CONFIG));
-      }
-      synonyms.addAll(inheritedByGroup(key));
-      DescribeConfigsSynonym first = synonyms.getFirst();
-      all.add(
-          result(key.name, Optional.of(first.value()), synonyms)
-              .setConfigSource(first.source())
-              .setConfigType(type(key.type))
-              .setDocumentation(key.documentation));
-    }
-    return all;
+    return groupKeys.stream()
+        .filter(key -> !key.internalConfig || own.containsKey(key.name))
+        .map(key -> new GroupSetting(key, Optional.ofNullable(own.get(key.name))))
+        .map(setting -> groupEntries.computeIfAbsent(setting, this::describe))
+        .toList();
+  }
+
+  private DescribeConfigsResourceResult describe(GroupSetting setting) {
+    ConfigDef.ConfigKey key = setting.key();
+    List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
+    setting
+        .own()
+        .map(typed -> GroupSettings.canonicalValue(key.name, typed))
+        .ifPresent(value -> synonyms.add(synonym(key.name, value, ConfigSource.GROUP_CONFIG)));
+    synonyms.addAll(inheritedByGroup(key));
+    DescribeConfigsSynonym first = synonyms.getFirst();
+    return result(key.name, Optional.of(first.value()), synonyms)
+        .setConfigSource(first.source())
+        .setConfigType(type(key.type))
+        .setDocumentation(key.documentation);
   }
 
   /**
