@@ -6,6 +6,7 @@ import io.barnabas.bench.mirror.MirrorMeasure;
 import io.barnabas.bench.node.ManyPartitionsMeasure;
 import io.barnabas.bench.node.StartMeasure;
 import io.barnabas.bench.queues.QueueMeasure;
+import io.barnabas.bench.scale.ScaleMeasure;
 import io.barnabas.bench.schemas.RegistryMeasure;
 import io.barnabas.bench.schemas.ValidationMeasure;
 import io.barnabas.bench.steady.JavaProducerMeasure;
@@ -70,7 +71,7 @@ public final class Bench implements Runnable {
       split = ",",
       completionCandidates = MeasureNames.class,
       description =
-          "What to measure: ${COMPLETION-CANDIDATES}. By default all; tiering needs"
+          "What to measure: ${COMPLETION-CANDIDATES}. By default all but scale; tiering needs"
               + " SeaweedFS's weed on the PATH.")
   private List<String> measures = List.of();
 
@@ -110,7 +111,7 @@ public final class Bench implements Runnable {
 
   @Option(
       names = "--many-partitions",
-      description = "Most partitions of many-partitions. schemas stores as many schemas.")
+      description = "Most partitions of many-partitions and scale. schemas stores as many schemas.")
   private int manyPartitions;
 
   @Option(
@@ -231,6 +232,7 @@ public final class Bench implements Runnable {
         new OverloadMeasure(Overload.WRITERS),
         new OverloadMeasure(Overload.BOTH),
         new ManyPartitionsMeasure(),
+        new ScaleMeasure(),
         new StartMeasure(),
         new FailoverMeasure(),
         new GroupsMeasure(),

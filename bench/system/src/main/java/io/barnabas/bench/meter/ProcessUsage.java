@@ -16,6 +16,7 @@ public record ProcessUsage(double cpuSeconds, double residentMiB) {
 
   private static final double TICKS_PER_SECOND = 100;
   private static final int USER_TICKS_AFTER_NAME = 11;
+  private static final int CHILD_TICKS_AFTER_NAME = 13;
 
   private static final int STOLEN_FIELD = 8;
 
@@ -41,11 +42,19 @@ public record ProcessUsage(double cpuSeconds, double residentMiB) {
     }
   }
 
+  /** User and system time of the children of this process that have ended, seconds. */
+  public static double cpuSecondsOfEndedChildren() throws IOException {
+    return secondsAt(CHILD_TICKS_AFTER_NAME, Files.readString(Path.of("/proc/self/stat")));
+  }
+
   /** The user and system time in the {@code stat} file of a process or thread. */
   static double cpuSecondsIn(String stat) {
+    return secondsAt(USER_TICKS_AFTER_NAME, stat);
+  }
+
+  private static double secondsAt(int userField, String stat) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-    return (Long.parseLong(fields[USER_TICKS_AFTER_NAME])
-            + Long.parseLong(fields[USER_TICKS_AFTER_NAME + 1]))
+    return (Long.parseLong(fields[userField]) + Long.parseLong(fields[userField + 1]))
         / TICKS_PER_SECOND;
   }
 
