@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.schemas.FieldEncoding;
 import io.barnabas.admin.schemas.RecordPart;
 import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.topics.Topics;
+import io.barnabas.reports.json.Json;
 import io.barnabas.world.heap.HeapLease;
 import java.time.Duration;
 import java.util.Base64;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * One record to write. A key or a value is given as text or in base 64, and is null if it is given
  * as neither.
  *
- * @param partition empty to choose it by the key, as Kafka's Java producer does
+ * @param partition empty to choose the partition in which the key lives; see {@link KeyPlacement}
  * @param isTombstone must be set for a null value: a forgotten value must not delete a key
  * @param valueEncoding how the value becomes the bytes that are written; empty to write it as it is
  */
@@ -47,7 +50,17 @@ public record NewRecord(
 
   public record NewHeader(String name, Optional<String> value, Optional<String> valueBase64) {}
 
-  public record Produced(String topic, int partition, long offset, long timestamp) {}
+  /**
+   * A record that was written.
+   *
+   * @param warning says why the earlier records of its key may be in another partition
+   */
+  public record Produced(
+      String topic,
+      int partition,
+      long offset,
+      long timestamp,
+      @Json.OmitEmpty Optional<String> warning) {}
 
   /**
    * Writes the record with {@code acks=all}, and waits for the acknowledgement. A missing topic is
@@ -58,8 +71,17 @@ public record NewRecord(
   public Produced produce(
       Admin admin, Properties properties, Subjects registry, HeapLease heap, String topic) {
     ProducerRecord<byte[], byte[]> record = toProducerRecord(topic, registry, heap);
-    var _ =
-        new PartitionChoice(topic, partition.stream().toList()).of(Topics.describe(admin, topic));
+    TopicDescription description = Topics.describe(admin, topic);
+    var _ = new PartitionChoice(topic, partition.stream().toList()).of(description);
+    int partitions = description.partitions().size();
+    Optional<String> warning = Optional.empty();
+    byte[] keyBytes = record.key();
+    if (partition.isEmpty() && keyBytes != null && partitions > 1) {
+      KeyPlacement.Choice choice = choose(admin, properties, topic, keyBytes);
+      int chosen = choice.partitioner().partitionOf(keyBytes, partitions);
+      record = new ProducerRecord<>(topic, chosen, keyBytes, record.value(), record.headers());
+      warning = choice.doubt();
+    }
     properties.put("acks", "all");
     properties.put("linger.ms", "0");
     properties.put("buffer.memory", MAX_BYTES);
@@ -75,9 +97,18 @@ public record NewRecord(
         new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
     try {
       RecordMetadata written = Blocking.await(producer.send(record));
-      return new Produced(topic, written.partition(), written.offset(), written.timestamp());
+      return new Produced(
+          topic, written.partition(), written.offset(), written.timestamp(), warning);
     } finally {
       producer.close(Duration.ZERO);
+    }
+  }
+
+  private KeyPlacement.Choice choose(
+      Admin admin, Properties properties, String topic, byte[] keyBytes) {
+    try (NodeClient client = new NodeClient(properties, true, KeySampler.MAX_BYTES)) {
+      return KeyPlacement.read(admin, client, topic)
+          .choose(keyBytes, isTombstone, "Search for the key, and name its partition.");
     }
   }
 

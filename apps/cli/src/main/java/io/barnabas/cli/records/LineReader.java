@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,11 @@ final class LineReader {
       }
       scanned = start + scannedBytes;
     }
+  }
+
+  /** Whether {@link #next} can return a line without waiting for more input. */
+  boolean hasBufferedLine() {
+    return IntStream.range(start, end).anyMatch(i -> buffer[i] == '\n');
   }
 
   private void checkLength(int bytes) {

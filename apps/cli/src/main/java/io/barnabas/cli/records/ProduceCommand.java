@@ -3,11 +3,15 @@ package io.barnabas.cli.records;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.records.KeyPlacement;
+import io.barnabas.admin.records.Partitioner;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Progress;
+import io.barnabas.reports.json.Json;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
@@ -91,12 +96,6 @@ public final class ProduceCommand extends ClientCommand {
   private Format format = Format.text;
 
   @Option(
-      names = "--ignore-partitions",
-      description =
-          "With --format json: ignore the partitions in the input, and choose them by" + " key.")
-  private boolean ignoresPartitions;
-
-  @Option(
       names = {"-k", "--key-separator"},
       paramLabel = "TEXT",
       description = {
@@ -105,11 +104,7 @@ public final class ProduceCommand extends ClientCommand {
       })
   private @Nullable String keySeparator;
 
-  @Option(
-      names = {"-p", "--partition"},
-      paramLabel = "N",
-      description = "The partition. Default: by key, or spread over all.")
-  private @Nullable Integer partition;
+  @Mixin private PartitionOptions placing = new PartitionOptions();
 
   @Option(
       names = {"-H", "--header"},
@@ -150,17 +145,19 @@ public final class ProduceCommand extends ClientCommand {
       throw new InvalidArgumentException(
           "With --format json the lines name their keys: leave out -k.");
     }
+    placing.refuseConflicts();
     EncodeOptions.Encoders encoders =
         encodings.encoders(cluster, topic, keySeparator != null || format == Format.json);
     Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
     WritableTopic target = new WritableTopic(cluster, topic);
+    PartitionChooser chooser = new PartitionChooser(placing, topic, () -> sample(cluster), out);
     Progress progress;
     Optional<AdminException> found;
     try (InputStream in = open()) {
       Producer<byte[], byte[]> producer = cluster.producer(settings());
       progress = Progress.onTerminal();
       ProducerShutdown end = new ProducerShutdown(producer, progress, done);
-      Input input = input(in, encoders);
+      Input input = input(in, encoders, chooser);
       found =
           write(producer, input, () -> awaitWritableTopic(target, producer, out), progress, done);
       end.closeAfterCompletion();
@@ -177,7 +174,14 @@ public final class ProduceCommand extends ClientCommand {
           problem.get().getMessage() + " " + done.describeWrittenLines(), problem.get());
     }
     if (!quiet) {
-      print(out, progress, done);
+      print(out, progress, done, chooser.detected());
+    }
+  }
+
+  private KeyPlacement sample(ClientFactory cluster) {
+    try (Admin admin = cluster.admin();
+        NodeClient client = cluster.nodeClient()) {
+      return KeyPlacement.read(admin, client, topic);
     }
   }
 
@@ -222,23 +226,29 @@ public final class ProduceCommand extends ClientCommand {
   }
 
   /**
-   * The input of {@code produce}: a reader of lines, a parser that turns them into records, and the
-   * encoders for keys and values.
+   * The input of {@code produce}: a reader of lines, a parser that turns them into records, the
+   * encoders for keys and values, and the chooser of their partitions.
    */
-  private record Input(LineReader lines, LineFormat format, EncodeOptions.Encoders encoders) {}
+  private record Input(
+      LineReader lines,
+      LineFormat format,
+      EncodeOptions.Encoders encoders,
+      PartitionChooser chooser) {}
 
-  private Input input(InputStream in, EncodeOptions.Encoders encoders) {
+  private Input input(InputStream in, EncodeOptions.Encoders encoders, PartitionChooser chooser) {
     if (format == Format.json) {
       return new Input(
           new LineReader(new Utf8Input(in), JsonLines.MAX_LINE_BYTES),
           new JsonLines(topic),
-          encoders);
+          encoders,
+          chooser);
     }
     String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
     return new Input(
         new LineReader(encoders.encodesValues() ? new Utf8Input(in) : in, MAX_RECORD_BYTES),
         new PlainLines(topic, separator, encoders.encodesKeys(), encoders.encodesValues()),
-        encoders);
+        encoders,
+        chooser);
   }
 
   /**
@@ -272,7 +282,8 @@ public final class ProduceCommand extends ClientCommand {
   private int awaitWritableTopic(
       WritableTopic target, Producer<byte[], byte[]> producer, Output out) {
     int partitions =
-        target.awaitWritable(producer, partition, keySeparator != null || format == Format.json);
+        target.awaitWritable(
+            producer, placing.partition(), keySeparator != null || format == Format.json);
     if (target.isNew()) {
       out.warn(
           "Created the topic %s with %s, because it did not exist."
@@ -285,7 +296,6 @@ public final class ProduceCommand extends ClientCommand {
    * Passes each input line to the producer as a record. Returns without waiting for
    * acknowledgements, at the end of the input or after the first failure.
    */
-  @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the outcome of the record.
   private void send(
       Producer<byte[], byte[]> producer,
       Input input,
@@ -295,6 +305,7 @@ public final class ProduceCommand extends ClientCommand {
       throws IOException {
     List<Header> common = new ArrayList<>();
     headers.forEach((name, value) -> common.add(new RecordHeader(name, utf8(value))));
+    List<Line> waiting = new ArrayList<>();
     long recordBytes = 0;
     byte[] line = input.lines().next();
     while (line != null && done.failure().isEmpty()) {
@@ -302,20 +313,15 @@ public final class ProduceCommand extends ClientCommand {
       Optional<ProducerRecord<byte[], byte[]>> read = input.format().parseLine(line, number);
       recordBytes += line.length;
       if (read.isPresent()) {
-        ProducerRecord<byte[], byte[]> record =
-            withTargetPartition(input.encoders().encode(read.get(), number), number, partitions);
+        ProducerRecord<byte[], byte[]> record = input.encoders().encode(read.get(), number);
+        record = withPartition(record, input.chooser().choose(record, number, partitions));
         common.forEach(record.headers()::add);
-        producer.send(
-            record,
-            (metadata, failure) -> {
-              if (failure == null) {
-                done.recordAcknowledged(number, metadata.partition(), metadata.offset());
-              } else {
-                done.recordFailure(number, metadata.partition(), failure);
-              }
-            });
-        progress.add(recordBytes);
+        waiting.add(new Line(number, recordBytes, record));
         recordBytes = 0;
+      }
+      if (!input.chooser().isCheckingImport() || !input.lines().hasBufferedLine()) {
+        waiting.forEach(each -> send(producer, each, progress, done));
+        waiting.clear();
       }
       line = input.lines().next();
     }
@@ -324,20 +330,29 @@ public final class ProduceCommand extends ClientCommand {
     }
   }
 
-  /**
-   * Returns a copy of the record with the partition that {@code --partition} or its JSON line
-   * specifies. Throws if the topic has no such partition.
-   */
-  private ProducerRecord<byte[], byte[]> withTargetPartition(
-      ProducerRecord<byte[], byte[]> record, long number, int partitions) {
-    Integer wanted = partition != null || ignoresPartitions ? partition : record.partition();
-    if (wanted != null && wanted >= partitions) {
-      throw new AdminException(
-          "Line %s is for partition %s, but %s has %s: add partitions, or use --ignore-partitions."
-              .formatted(number, wanted, topic, Amounts.count(partitions, "partition")));
-    }
+  /** A record that is ready to be sent, with the number of its last line and its input's size. */
+  private record Line(long number, long bytes, ProducerRecord<byte[], byte[]> record) {}
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the outcome of the record.
+  private static void send(
+      Producer<byte[], byte[]> producer, Line line, Progress progress, Acknowledgements done) {
+    long number = line.number();
+    producer.send(
+        line.record(),
+        (metadata, failure) -> {
+          if (failure == null) {
+            done.recordAcknowledged(number, metadata.partition(), metadata.offset());
+          } else {
+            done.recordFailure(number, metadata.partition(), failure);
+          }
+        });
+    progress.add(line.bytes());
+  }
+
+  private ProducerRecord<byte[], byte[]> withPartition(
+      ProducerRecord<byte[], byte[]> record, @Nullable Integer partition) {
     return new ProducerRecord<>(
-        topic, wanted, record.timestamp(), record.key(), record.value(), record.headers());
+        topic, partition, record.timestamp(), record.key(), record.value(), record.headers());
   }
 
   private static byte[] utf8(String text) {
@@ -349,12 +364,19 @@ public final class ProduceCommand extends ClientCommand {
       long records,
       long bytes,
       long millis,
-      List<Acknowledgements.Range> partitions) {}
+      List<Acknowledgements.Range> partitions,
+      @Json.OmitEmpty Optional<Partitioner> partitioner) {}
 
-  private void print(Output out, Progress progress, Acknowledgements done) {
+  private void print(
+      Output out, Progress progress, Acknowledgements done, Optional<Partitioner> detected) {
     long millis = progress.elapsedNanos() / 1_000_000;
+    String hash =
+        detected
+            .filter(it -> it != Partitioner.murmur2)
+            .map(" Keys were hashed with %s, like the topic's other records."::formatted)
+            .orElse("");
     out.show(
-        new Summary(topic, progress.records(), progress.bytes(), millis, done.ranges()),
-        "Wrote " + progress + " to " + topic + done + ".");
+        new Summary(topic, progress.records(), progress.bytes(), millis, done.ranges(), detected),
+        "Wrote " + progress + " to " + topic + done + "." + hash);
   }
 }
