@@ -2,6 +2,7 @@ package io.barnabas.admin.groups;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.queues.ShareOffsets;
+import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.admin.topics.OffsetReset;
 import io.barnabas.admin.topics.OffsetTarget;
 import io.barnabas.admin.topics.PartitionChoice;
@@ -57,6 +58,9 @@ public record GroupReset(
       partitions.add(
           new Partition(
               each.id(), PartitionOffsets.of(each.id(), committed), each.then(), each.end()));
+    }
+    if (reset instanceof OffsetReset.To(LogPosition where)) {
+      where.refuseIfMeantAsTime(partitions.stream().map(Partition::end).toList());
     }
     return new GroupReset(group, isShare, false, partitions);
   }

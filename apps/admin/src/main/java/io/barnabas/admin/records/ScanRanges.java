@@ -33,6 +33,10 @@ final class ScanRanges {
     LedPartitions unknown = led.only(id -> !known.containsKey(id.partition()));
     Map<TopicPartition, Long> ends = (follows ? led : unknown).endOffsets(request.isolation());
     Map<TopicPartition, Long> starts = unknown.offsets(OffsetSpec.earliest());
+    if (known.isEmpty() && !ends.isEmpty()) {
+      request.from().refuseIfMeantAsTime(ends.values());
+      request.until().refuseIfMeantAsTime(ends.values());
+    }
     // All records of a partition that was added meanwhile are new.
     int lastKnown = known.keySet().stream().max(Integer::compare).orElse(Integer.MAX_VALUE);
     Map<TopicPartition, Long> froms = offsets(unknown, request.from(), starts, ends);

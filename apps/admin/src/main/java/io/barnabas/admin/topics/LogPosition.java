@@ -4,6 +4,8 @@ import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.units.Durations;
 import io.barnabas.admin.units.Times;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The place in a partition where reading begins. */
@@ -55,6 +57,25 @@ public sealed interface LogPosition {
         };
     // Retention may have moved the start since the end was read.
     return Math.clamp(wanted, start, Math.max(start, end));
+  }
+
+  /**
+   * Refuses an offset that no chosen partition has, and that looks like a time. It would be clamped
+   * to the end, and so skip all the records that the user meant to read.
+   *
+   * @param ends the end offsets of all chosen partitions
+   * @throws InvalidArgumentException with the spelling of that time
+   */
+  default void refuseIfMeantAsTime(Collection<Long> ends) {
+    if (this instanceof Offset(long offset) && ends.stream().allMatch(end -> offset > end)) {
+      Optional<String> spelling = Times.spellingIfTime(offset);
+      if (spelling.isPresent()) {
+        throw new InvalidArgumentException(
+            ("A plain number is an offset, and %s is beyond the end of every partition. If it is a"
+                    + " time, write %s. For the end, write end.")
+                .formatted(offset, spelling.get()));
+      }
+    }
   }
 
   /**

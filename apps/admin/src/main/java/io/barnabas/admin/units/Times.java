@@ -1,5 +1,6 @@
 package io.barnabas.admin.units;
 
+import static java.time.format.DateTimeFormatter.BASIC_ISO_DATE;
 import static java.time.temporal.ChronoUnit.DAYS;
 import static java.time.temporal.ChronoUnit.HOURS;
 import static java.time.temporal.ChronoUnit.MINUTES;
@@ -18,6 +19,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Parses times, formats durations, and reads the clock that a simulation can replace. */
@@ -42,9 +44,28 @@ public final class Times {
         .map(time -> time.isBefore(Instant.EPOCH) ? 0 : time.toEpochMilli());
   }
 
-  /** Whether a number, taken as epoch milliseconds, is a time between the years 1973 and 2286. */
-  public static boolean isPlausibleMs(long number) {
-    return number >= 100_000_000_000L && number < 10_000_000_000_000L;
+  /**
+   * Returns how {@link #parseMs} takes the time that a number may be: a date such as 20261121, or
+   * seconds, milliseconds, microseconds or nanoseconds since 1970. Empty if it is no plausible
+   * time.
+   */
+  public static Optional<String> spellingIfTime(long number) {
+    for (long ms :
+        new long[] {
+          number, number / 1_000, number / 1_000_000, TimeUnit.SECONDS.toMillis(number)
+        }) {
+      if (isPlausibleMs(ms)) {
+        return Optional.of("@%s (%s)".formatted(ms, Amounts.time(ms)));
+      }
+    }
+    return tryParse(Long.toString(number), t -> LocalDate.parse(t, BASIC_ISO_DATE))
+        .filter(date -> isPlausibleMs(TimeUnit.DAYS.toMillis(date.toEpochDay())))
+        .map(LocalDate::toString);
+  }
+
+  /** Whether epoch milliseconds are between the years 2001 and 2100. */
+  private static boolean isPlausibleMs(long ms) {
+    return ms >= 1_000_000_000_000L && ms < 4_102_444_800_000L;
   }
 
   /** Other programs write seconds or microseconds after an @, which would be far off here. */

@@ -1,14 +1,17 @@
 package io.barnabas.admin.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.admin.InvalidArgumentException;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LogPositionTest {
@@ -49,5 +52,33 @@ class LogPositionTest {
     assertThatThrownBy(() -> LogPosition.parse(text))
         .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("not a position in a log");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1799570492957, @1799570492957",
+    "1799570492, @1799570492000",
+    "1799570492957000, @1799570492957",
+    "20270110, 2027-01-10"
+  })
+  void aTimeIsNotTakenForAnOffset(long number, String spelling) {
+    LogPosition position = LogPosition.parse(Long.toString(number));
+    assertThatThrownBy(() -> position.refuseIfMeantAsTime(List.of(50L, 100L)))
+        .isInstanceOf(InvalidArgumentException.class)
+        .hasMessageContaining("write " + spelling);
+    assertThat(LogPosition.parse(spelling)).isInstanceOf(LogPosition.Time.class);
+    assertThatNoException().isThrownBy(() -> position.refuseIfMeantAsTime(List.of(50L, number)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"101", "99999999", "9999999999", "999999999999999999"})
+  void anotherOffsetBeyondTheEndIsLeftToBeClamped(String text) {
+    assertThatNoException()
+        .isThrownBy(() -> LogPosition.parse(text).refuseIfMeantAsTime(List.of(100L)));
+  }
+
+  @Test
+  void monthsAreNotTakenForMinutes() {
+    assertThatThrownBy(() -> LogPosition.parse("6M")).hasMessageContaining("ambiguous");
   }
 }

@@ -90,8 +90,8 @@ public final class ConsumeCommand extends ClientCommand {
       paramLabel = "WHERE",
       description = {
         "Where to begin: beginning, end, an offset, -N for the last N records of each partition,",
-        "a time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m or 7d for"
-            + " that long ago. Default: beginning."
+        "a time such as 2026-11-21T13:00:00Z or @1795266000000, or a duration such as 1h30m or 7d"
+            + " for that long ago. Default: beginning."
       })
   private @Nullable String from;
 
@@ -186,6 +186,11 @@ public final class ConsumeCommand extends ClientCommand {
         try (Admin admin = cluster.admin()) {
           BlockingTransactions.describe(admin, LedPartitions.find(admin, Set.copyOf(wanted)))
               .forEach(out::warn);
+        }
+      }
+      for (LogPosition position : List.of(start, stop)) {
+        if (position instanceof LogPosition.Offset) {
+          position.refuseIfMeantAsTime(consumer.endOffsets(wanted).values());
         }
       }
       if (group == null) {

@@ -35,8 +35,8 @@ export function ProduceDialog({ topic, onClose, onDone }) {
       ...(form.tombstone ? { tombstone: true } : partOf(form, 'value')),
       headers: form.headers.filter(({ name, value }) => name || value),
     };
-    const { partition, offset } = await send('POST', recordsPath(topic), { body: { record } });
-    toast(`Produced to partition ${partition} at offset ${offset}.`);
+    const { partition, offset, warning } = await send('POST', recordsPath(topic), { body: { record } });
+    toast(`Produced to partition ${partition} at offset ${offset}.${warning ? ` ${warning}` : ''}`);
   }
 
   return html`<${ActionDialog} title="Produce to ${topic}" confirm="Produce" danger=${form.tombstone} run=${produce} onClose=${onClose} onDone=${onDone}>
