@@ -19,7 +19,7 @@ import org.pcollections.PSet;
 final class ImageChange {
   private final String clusterId;
   private PMap<String, Uuid> topicIds;
-  private PMap<Uuid, TopicImage> topics;
+  private TopicMap topics;
   private PMap<Integer, List<String>> collidableNames;
   private PSet<Uuid> deletedTopics;
   private PMap<Integer, MetadataRecord.BrokerImage> brokers;
@@ -223,8 +223,7 @@ final class ImageChange {
     }
     digest.replace(null, record);
     topicIds = topicIds.plus(record.name(), record.id());
-    topics =
-        topics.plus(record.id(), new TopicImage(record.name(), record.id(), HashTreePMap.empty()));
+    topics = topics.plus(new TopicImage(record.name(), record.id(), HashTreePMap.empty()));
     updateCollidableNames(record.name());
   }
 
@@ -268,7 +267,7 @@ final class ImageChange {
       checkEpochsAndUpdateDigest(topic, each.partition(), before, after);
       partitions = partitions.plus(each.partition(), after);
     }
-    topics = topics.plus(topic.id(), new TopicImage(topic.name(), topic.id(), partitions));
+    topics = topics.plus(new TopicImage(topic.name(), topic.id(), partitions));
   }
 
   private static PartitionImage existingPartition(TopicImage topic, int partition) {
@@ -297,7 +296,7 @@ final class ImageChange {
     TopicImage changed =
         new TopicImage(
             topic.name(), topic.id(), topic.partitions().plus(partition, asStored(state)));
-    topics = topics.plus(topic.id(), changed);
+    topics = topics.plus(changed);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.TopicMap;
 import io.barnabas.server.tasks.ServerDeclarations;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
@@ -16,12 +17,10 @@ import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,7 +114,7 @@ public final class MetadataNotes implements AutoCloseable {
     private CompletableFuture<Void> awaited = last;
 
     // The two fields below are used only by the thread that writes a note.
-    private Map<Uuid, TopicImage> scanned = Map.of();
+    private TopicMap scanned = TopicMap.EMPTY;
     private int highestEpoch;
 
     Writer(LogDirectory directory) {
@@ -166,17 +165,11 @@ public final class MetadataNotes implements AutoCloseable {
       }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
-    private void scan(Map<Uuid, TopicImage> topics) {
-      if (topics == scanned) {
-        return;
-      }
-      for (TopicImage topic : topics.values()) {
-        if (topic != scanned.get(topic.id())) {
-          for (PartitionImage state : topic.partitions().values()) {
-            int epoch = state.leaderEpoch();
-            highestEpoch = Math.max(highestEpoch, epoch - LeaderEpoch.firstOfEra(epoch));
-          }
+    private void scan(TopicMap topics) {
+      for (TopicImage topic : topics.differingFrom(scanned)) {
+        for (PartitionImage state : topic.partitions().values()) {
+          int epoch = state.leaderEpoch();
+          highestEpoch = Math.max(highestEpoch, epoch - LeaderEpoch.firstOfEra(epoch));
         }
       }
       scanned = topics;

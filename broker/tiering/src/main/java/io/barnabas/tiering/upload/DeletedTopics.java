@@ -1,6 +1,7 @@
 package io.barnabas.tiering.upload;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.tiering.s3.TieringDeclarations;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.SegmentCommand;
@@ -49,18 +50,12 @@ public final class DeletedTopics {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   private boolean noteDeletions(ClusterImage image) {
     ClusterImage before = last.orElse(image);
     last = Optional.of(image);
-    if (before.topicIds() == image.topicIds()) {
-      return false;
-    }
     boolean hasNew =
         seen.addAll(
-            before.topics().keySet().stream()
-                .filter(id -> !image.topics().containsKey(id))
-                .toList());
+            image.topics().deletedSince(before.topics()).stream().map(TopicImage::id).toList());
     while (seen.size() > maxTopics) {
       seen.removeFirst();
     }

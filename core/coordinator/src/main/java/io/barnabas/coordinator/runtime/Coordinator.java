@@ -24,14 +24,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.PMap;
 
 /**
  * Runs a state machine for each partition of an internal topic that this node leads. The state is
@@ -109,7 +108,10 @@ public final class Coordinator<S, C> implements AutoCloseable {
         removeResignedPartitions(led, gone);
         addNewlyLedPartitions(led, image, come);
       }
-      Set<NamedTopic> deleted = deletedBetween(newest.topicIds(), image.topicIds());
+      Set<NamedTopic> deleted =
+          image.topics().deletedSince(newest.topics()).stream()
+              .map(each -> new NamedTopic(each.name(), each.id()))
+              .collect(Collectors.toSet());
       coordinators.values().forEach(each -> each.accept(image, deleted));
       newest = image;
     } finally {
@@ -149,24 +151,6 @@ public final class Coordinator<S, C> implements AutoCloseable {
               come.add(each);
               return each;
             }));
-  }
-
-  /**
-   * Returns the topics that were deleted between two images, including those whose name now belongs
-   * to a new topic.
-   */
-  @SuppressWarnings(
-      "ReferenceEquality") // An unchanged map is the same object in successive images.
-  private static Set<NamedTopic> deletedBetween(PMap<String, Uuid> before, PMap<String, Uuid> now) {
-    Set<NamedTopic> deleted = new HashSet<>();
-    if (before != now) {
-      before.forEach((name, id) -> {
-        if (!id.equals(now.get(name))) {
-          deleted.add(new NamedTopic(name, id));
-        }
-      });
-    }
-    return deleted;
   }
 
   /**

@@ -279,17 +279,15 @@ final class DirectoryReconciler {
       }
     }
     // Only partitions of the last image can be here.
-    for (TopicImage before : lastPassImage.topics().values()) {
+    for (TopicImage before : lastPassImage.topics().differingFrom(wanted.topics())) {
       TopicImage now = wanted.topics().get(before.id());
       if (now == null && !wanted.topicIds().containsKey(before.name())) {
         directory.deleteSetAsideFoldersOf(before.name());
       }
-      if (!before.equals(now)) {
-        for (int number : before.partitions().keySet()) {
-          if (TopicChanges.hasReplicaOn(node.self().nodeId(), before, number)
-              && !TopicChanges.hasReplicaOn(node.self().nodeId(), now, number)) {
-            unwanted.add(new TopicIdPartition(before.id(), number, before.name()));
-          }
+      for (int number : before.partitions().keySet()) {
+        if (TopicChanges.hasReplicaOn(node.self().nodeId(), before, number)
+            && !TopicChanges.hasReplicaOn(node.self().nodeId(), now, number)) {
+          unwanted.add(new TopicIdPartition(before.id(), number, before.name()));
         }
       }
     }

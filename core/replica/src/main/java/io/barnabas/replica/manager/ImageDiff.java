@@ -45,6 +45,7 @@ final class ImageDiff {
    *
    * @param all whether to return all topics, changed or not
    */
+  @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
   List<Changed> beginPass(ClusterImage wanted, boolean all) {
     Map<String, String> newDefaults = self.topicDefaults().apply(wanted);
     boolean isMemberNow = self.isRegistered(wanted);
@@ -54,7 +55,13 @@ final class ImageDiff {
     Set<Uuid> failedBefore = Set.copyOf(toRecheck);
     toRecheck.removeAll(failedBefore);
     List<Changed> changed = new ArrayList<>();
-    for (TopicImage topic : wanted.topics().values()) {
+    // Each opened replica and each change of an ISR begins a pass, which must then be short.
+    boolean onlyTopicsChanged =
+        !allChanged && failedBefore.isEmpty() && wanted.configs() == lastApplied.configs();
+    for (TopicImage topic :
+        onlyTopicsChanged
+            ? wanted.topics().differingFrom(lastApplied.topics())
+            : wanted.topics().values()) {
       boolean whole =
           allChanged
               || failedBefore.contains(topic.id())
