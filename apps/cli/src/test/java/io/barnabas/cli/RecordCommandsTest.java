@@ -226,7 +226,9 @@ class RecordCommandsTest {
         .hasLineCount(1);
     assertThat(terminal.output("topics config set sized retention.bytes=10MiB retention.ms=7"))
         .contains("retention.bytes=10485760\n", "segment.bytes=16777216\n", "retention.ms=7d.");
-    terminal.errors(1, "topics config set sized retention.bytes=16777217TiB");
+    terminal.errors(2, "topics config set sized retention.bytes=16777217TiB");
+    assertThat(terminal.errors(2, "topics config set sized retention.ms=6M")).contains("months");
+    assertThat(terminal.errors(2, "topics create monthly -c retention.ms=6M")).contains("months");
   }
 
   @Test
