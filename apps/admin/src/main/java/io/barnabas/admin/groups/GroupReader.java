@@ -156,10 +156,15 @@ final class GroupReader {
     // A request without this operation would be refused, and audited as a refusal.
     Set<AclOperation> allowed = group.authorizedOperations();
     boolean seesSettings = allowed != null && allowed.contains(AclOperation.DESCRIBE_CONFIGS);
+    Optional<String> topic =
+        seesSettings ? DeadLetterTopic.of(admin, group.groupId()) : Optional.empty();
     return QueueView.of(
         partitions.stream().map(each -> queuePartition(progress, each)).toList(),
-        seesSettings ? DeadLetterTopic.of(admin, group.groupId()) : Optional.empty(),
-        progress.isComplete());
+        topic,
+        progress.isComplete(),
+        topic
+            .map(it -> DeadLetterTopic.countWaiting(admin, group.groupId(), it))
+            .orElse(OptionalLong.empty()));
   }
 
   private QueueView.Partition queuePartition(

@@ -13,6 +13,8 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param deadLetterTopic empty if there is none, or without DescribeConfigs on the group
  * @param isComplete false if a leader's report was truncated, or the stored offsets did not arrive
+ * @param waitingDeadLetters see {@link DeadLetterTopic#countWaiting}. Unlike {@code deadLetters},
+ *     which counts since the leaders loaded the partitions, it comes from stored state
  */
 public record QueueView(
     long waiting,
@@ -24,7 +26,8 @@ public record QueueView(
     long discarded,
     Optional<String> deadLetterTopic,
     List<Partition> partitions,
-    boolean isComplete) {
+    boolean isComplete,
+    OptionalLong waitingDeadLetters) {
   /**
    * The state of one share partition.
    *
@@ -42,7 +45,10 @@ public record QueueView(
       Optional<QueuePartition> loaded) {}
 
   public static QueueView of(
-      List<Partition> partitions, Optional<String> deadLetterTopic, boolean isComplete) {
+      List<Partition> partitions,
+      Optional<String> deadLetterTopic,
+      boolean isComplete,
+      OptionalLong waitingDeadLetters) {
     return new QueueView(
         partitions.stream().mapToLong(each -> each.waiting().orElse(0)).sum(),
         sum(partitions, QueuePartition::inFlight),
@@ -53,7 +59,8 @@ public record QueueView(
         sum(partitions, QueuePartition::discarded),
         deadLetterTopic,
         partitions,
-        isComplete);
+        isComplete,
+        waitingDeadLetters);
   }
 
   private static long sum(List<Partition> partitions, ToLongFunction<QueuePartition> count) {

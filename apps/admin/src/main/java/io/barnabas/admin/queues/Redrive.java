@@ -46,6 +46,15 @@ public record Redrive(
         .map(name -> name.substring(0, name.lastIndexOf(PROGRESS_SUFFIX)));
   }
 
+  /** If the name is that of a redrive's progress group, returns a warning against deleting it. */
+  public static Optional<String> deletionWarning(String group) {
+    return ownerOf(group)
+        .map(owner ->
+            ("%s holds the progress of the redrives of %s. Without it, the next redrive sends all"
+                    + " dead letters again, also those whose records are finished.")
+                .formatted(group, owner));
+  }
+
   /** The command that makes the next redrive begin at this offset of the dead letter topic. */
   public static ShellCommand resumeAt(String progressGroup, TopicPartition id, long offset) {
     return ShellCommand.of("groups reset", progressGroup)

@@ -38,6 +38,9 @@ final class QueueText {
     }
     out.line(GroupWords.describeUnfinishedRecords(queue));
     queue.deadLetterTopic().ifPresent(topic -> out.line("Dead letters go to " + topic + "."));
+    queue
+        .waitingDeadLetters()
+        .ifPresent(it -> out.line(Amounts.countIs(it, "dead letter") + " waiting for a redrive."));
     if (queue.discarded() > 0) {
       out.line(
           "The group has discarded %s without a dead letter."

@@ -13,6 +13,7 @@ import io.barnabas.reports.groups.GroupThresholds;
 import io.barnabas.reports.queues.QueuePartition;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -53,7 +54,7 @@ final class QueueFindings {
             partitionsMatching(this::hasUnfetchedRecords).map(this::unfetchedRecordsFinding),
             partitionsMatching(it -> it.discarded() > 0).map(this::discarded),
             partitionsMatching(this::hasSlowRecord).map(all -> slowRecord(all.getFirst())),
-            partitionsMatching(it -> it.deadLetters() > 0).map(this::deadLetters))
+            deadLetters())
         .flatMap(Optional::stream)
         .toList();
   }
@@ -261,12 +262,22 @@ final class QueueFindings {
                 + " share.record.lock.duration.ms.");
   }
 
-  private Finding deadLetters(List<QueuePartition> partitions) {
-    return Finding.of(
-            GroupProblem.DEAD_LETTERS_WRITTEN,
-            "The group has written %s for %s."
-                .formatted(Amounts.count(queue.deadLetters(), "dead letter"), names(partitions)))
-        .step("See which can be sent back.", ShellCommand.of("groups redrive", group));
+  /**
+   * Reports the stored dead letters, or if those are unknown, the ones that leaders have counted.
+   */
+  private Optional<Finding> deadLetters() {
+    OptionalLong waiting = queue.waitingDeadLetters();
+    long count = waiting.orElse(queue.deadLetters());
+    String what =
+        waiting.isPresent()
+            ? "%s waiting for a redrive in %s."
+                .formatted(
+                    Amounts.countIs(count, "dead letter"), queue.deadLetterTopic().orElseThrow())
+            : "The group has written at least %s.".formatted(Amounts.count(count, "dead letter"));
+    return Optional.of(
+            Finding.of(GroupProblem.DEAD_LETTERS_WRITTEN, what)
+                .step("See which can be sent back.", ShellCommand.of("groups redrive", group)))
+        .filter(_ -> count > 0);
   }
 
   private static ShellCommand consumeOldestCommand(QueuePartition partition) {

@@ -38,7 +38,9 @@ class QueueHeapFindingsTest {
             partition(0, ""),
             partition(1, ",\"heapLimit\":{\"records\":8,\"ofCoordinator\":false}"),
             partition(2, ",\"heapLimit\":{\"records\":1,\"ofCoordinator\":true}"));
-    List<Finding> found = QueueHeapFindings.of(QueueView.of(partitions, Optional.empty(), true));
+    List<Finding> found =
+        QueueHeapFindings.of(
+            QueueView.of(partitions, Optional.empty(), true, OptionalLong.empty()));
     assertThat(found)
         .extracting(Finding::what)
         .containsExactly(

@@ -12,20 +12,19 @@ const numbers = (key, title, write = format.number) => ({
 });
 
 export function QueueSummary({ group: { queue, lag, lagMs, members } }) {
-  const unwritten = some(queue.pendingDeadLetters, 'pending') || some(queue.discarded, 'discarded');
-  const counted = (count) => format.number(queue.partitions.some((each) => each.loaded) ? count : null);
+  const pending = some(queue.pendingDeadLetters, 'not written yet');
+  const topic = queue.deadLetterTopic && html`<${TopicLink} topic=${queue.deadLetterTopic} />`;
   return html`${!queue.complete && html`<${Notice} tone="warn">The numbers of some partitions are missing.<//>`}
     <${Stats}
       items=${[
         { label: 'Waiting', value: format.number(queue.waiting), note: some(queue.backingOff, 'in a back-off') },
         { label: 'In flight', value: format.number(queue.inFlight) },
         { label: 'Oldest record', value: format.duration(Number(lag) > 0 ? lagMs : null) },
-        { label: 'Redelivered', value: counted(queue.redelivered) },
         {
           label: 'Dead letters',
-          value: counted(queue.deadLetters),
-          tone: unwritten ? 'warn' : undefined,
-          note: unwritten || (queue.deadLetterTopic && html`in <${TopicLink} topic=${queue.deadLetterTopic} />`),
+          value: format.number(queue.waitingDeadLetters),
+          tone: pending ? 'warn' : undefined,
+          note: pending ? `and ${pending}` : topic && html`to redrive, in ${topic}`,
         },
         { label: 'Members', value: members.length },
       ]}
@@ -51,7 +50,7 @@ const COLUMNS = [
     cell: ({ full, inFlight = null }) => html`${full && html`<${Badge} tone="warn">Full<//> `}${format.number(inFlight)}`,
   },
   numbers('redelivered', 'Redelivered'),
-  numbers('deadLetters', 'Dead letters'),
+  numbers('deadLetters', 'Dead letters written'),
   { ...numbers('oldestOffset', 'Oldest offset'), cell: oldestOf },
   numbers('oldestAgeMs', 'Age', format.duration),
 ];
