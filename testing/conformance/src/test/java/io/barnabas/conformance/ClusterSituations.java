@@ -192,7 +192,9 @@ interface ClusterSituations {
               topic);
       assertThat(causes(explanation)).containsExactly("WRITES_REFUSED", "OPEN_TRANSACTION");
       assertThat(explanation.findings().getFirst().what()).contains("scanner", "MESSAGE_TOO_LARGE");
-      assertThat(problems(situation.explain(TopicCause.OPEN_TRANSACTION, "cluster"))).isEmpty();
+      assertThat(situation.explain(TopicCause.OPEN_TRANSACTION, "cluster").findings())
+          .filteredOn(Finding::isProblem)
+          .allMatch(it -> it.is(TopicCause.WRITES_REFUSED));
 
       String abort = commands(finding(explanation, TopicCause.OPEN_TRANSACTION)).getFirst();
       assertThat(situation.runSuggested(abort).exitCode()).isZero();

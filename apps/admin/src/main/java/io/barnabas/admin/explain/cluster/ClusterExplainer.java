@@ -155,7 +155,7 @@ public final class ClusterExplainer {
                 .filter(UsageFindings::fillsSoon)
                 .forEach(disk -> notes.add(UsageFindings.disk(id, disk))));
     if (!nodes.byNode().isEmpty()) {
-      notes.addAll(
+      out.findings(
           ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
       GroupSurvey.ofCluster(admin, reports).addTo(out);
       SetAsideFindings.note(reports.ask(nodes.byNode().keySet(), SetAsideQuery.ALL))
