@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param produced by topic
  * @param fetched by topic. A partition appears once for each node that it was fetched from
  * @param refusals the newest first
+ * @param isOwn whether it is a node, a console or a command; see {@link OwnClients}
  */
 public record ClientView(
     ClientKey key,
@@ -40,7 +41,8 @@ public record ClientView(
     List<Refusal> refusals,
     List<Throttling> throttling,
     List<NodeTimes> times,
-    boolean isIncomplete) {
+    boolean isIncomplete,
+    boolean isOwn) {
 
   /**
    * The latencies of a client's requests of one API on one node.
@@ -72,7 +74,8 @@ public record ClientView(
             .toList(),
         all.stream().flatMap(each -> each.throttling().stream()).toList(),
         times,
-        all.stream().anyMatch(ClientReport::isIncomplete));
+        all.stream().anyMatch(ClientReport::isIncomplete),
+        all.stream().allMatch(OwnClients::includes));
   }
 
   private static List<TopicTraffic> merged(

@@ -157,6 +157,7 @@ final class OneMemberGroup {
         List.of(),
         List.of(),
         List.of(),
+        false,
         false);
   }
 
