@@ -104,7 +104,7 @@ final class DevConsole implements Cluster {
 
   private List<Endpoint<?, ?>> endpoints() {
     return List.of(
-        Endpoint.state(
+        Endpoint.local(
             "/dev/nodes",
             "Lists the processes of the nodes.",
             NoInput.class,

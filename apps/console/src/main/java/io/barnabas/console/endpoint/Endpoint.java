@@ -74,6 +74,13 @@ public record Endpoint<I extends Record, R extends Record>(
   public interface Transfer<I, R> extends Handler<I, R> {}
 
   /**
+   * A handler that only reads a little of this process's memory. It needs no worker thread, so slow
+   * requests cannot hold it up.
+   */
+  @FunctionalInterface
+  public interface Local<I, R> extends Handler<I, R> {}
+
+  /**
    * An endpoint action that streams any number of results as a JSON lines download. The browser
    * does not parse the file, so 64-bit numbers stay numbers, as in the commands' output.
    */
@@ -107,6 +114,12 @@ public record Endpoint<I extends Record, R extends Record>(
   public static <I extends Record, R extends Record> Endpoint<I, R> state(
       String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
     return new Endpoint<>(Method.GET, path, Kind.STATE, summary, input, result, handler);
+  }
+
+  /** A {@link #state} that never asks the cluster. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> local(
+      String path, String summary, Class<I> input, Class<R> result, Local<I, R> handler) {
+    return state(path, summary, input, result, handler);
   }
 
   /** A GET that reads records. */

@@ -131,7 +131,9 @@ public final class WebConsole implements AutoCloseable {
       call.readShortBody();
       Workers.Task task = () -> call(call, visit, MAX_BODY_BYTES);
       long bytes = heapBytes(match.endpoint());
-      if (!workers(match.endpoint())
+      if (match.endpoint().action() instanceof Endpoint.Local) {
+        call(call, visit, MAX_BODY_BYTES);
+      } else if (!workers(match.endpoint())
           .run(visit.fairShareKey(), reply, () -> memory.run(bytes, task))) {
         throw new ApiException(Code.UNAVAILABLE, "The console is busy. Try again.");
       }

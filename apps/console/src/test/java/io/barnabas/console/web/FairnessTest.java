@@ -54,6 +54,9 @@ class FairnessTest {
     List<Endpoint<?, ?>> endpoints =
         List.of(
             Endpoint.post("/change", "", Work.class, Text.class, work),
+            Endpoint.state("/view", "", Work.class, Text.class, work),
+            Endpoint.local(
+                "/local", "", Endpoint.NoInput.class, Text.class, (_, _) -> new Text("")),
             Endpoint.search("/search", "", Work.class, Text.class, work));
     AccessPolicy policy = new AccessPolicy(Set.of("n1"), EnumSet.allOf(Kind.class), false, false);
     RunEnd end =
@@ -124,6 +127,17 @@ class FairnessTest {
     run(() -> {
       hold(20, request("/search", 10, 0));
       assertThat(status(modest, "/search")).isEqualTo(200);
+    });
+  }
+
+  @Test
+  void theStateOfThisProcessIsServedWhileSlowViewsHoldAllWorkers() {
+    run(() -> {
+      String slow = Page.request("GET /api/v1/view?seconds=50&bytes=0", "", HEADERS);
+      hold(40, slow);
+      assertThat(Page.parse(Page.exchange(greedy, ADDRESS, slow)).status()).isEqualTo(503);
+      String local = Page.request("GET /api/v1/local", "", HEADERS);
+      assertThat(Page.parse(Page.exchange(greedy, ADDRESS, local)).status()).isEqualTo(200);
     });
   }
 
