@@ -3,10 +3,13 @@ package io.barnabas.admin.topics;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.PerName;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -28,20 +31,29 @@ public record Trim(boolean isExecuted, List<OffsetTarget> partitions) {
     List<OffsetTarget> targets =
         OffsetTarget.read(admin, new OffsetReset.To(before), chosen, Map.of());
     if (before instanceof LogPosition.Offset(long offset)) {
-      targets.forEach(target -> checkWithin(offset, target));
+      targets.stream()
+          .collect(
+              Collectors.toMap(
+                  it -> it.id().topic(),
+                  it -> it,
+                  BinaryOperator.maxBy(Comparator.comparingLong(OffsetTarget::end)),
+                  TreeMap::new))
+          .values()
+          .forEach(longest -> checkWithin(offset, longest));
     }
     return new Trim(false, targets);
   }
 
   /**
-   * Throws if the offset is beyond the partition's end, so that a mistyped offset, or a time in
-   * milliseconds, does not delete all records.
+   * Throws if the offset is beyond the end of a topic's longest chosen partition, so that a
+   * mistyped offset, or a time in milliseconds, does not delete all records.
    */
   private static void checkWithin(long offset, OffsetTarget target) {
     if (offset > target.end()) {
       throw new AdminException(
-          "%s ends at offset %s, so nothing is deleted. To delete all records, trim before 'end'."
-              .formatted(target.id(), target.end()));
+          ("%s ends at offset %s, and no chosen partition of its topic is longer, so nothing is"
+                  + " deleted. Check the offset %s, or give a time such as 2026-11-21T13:00:00Z.")
+              .formatted(target.id(), target.end(), offset));
     }
   }
 
