@@ -72,6 +72,53 @@ class QuestionsTest {
     }
   }
 
+  private static Process untilAsked(String command) throws Exception {
+    Process process = atTerminal(command);
+    StringBuilder screen = new StringBuilder();
+    while (screen.indexOf(QUESTION) < 0) {
+      int next = process.getInputStream().read();
+      assertThat(next).as("%s", screen).isNotNegative();
+      screen.append((char) next);
+    }
+    return process;
+  }
+
+  @Test
+  void aTopicThatIsFilledDuringTheQuestionStays() throws Exception {
+    script.output("topics create fresh");
+    Process process = untilAsked("topics delete fresh");
+    script.output("produce fresh " + Files.writeString(directory.resolve("in"), "a\n"));
+
+    Terminal.Result agreed = typing("y", process);
+
+    assertThat(script.output("topics list")).contains("fresh");
+    assertThat(agreed.exitCode()).isEqualTo(1);
+    assertThat(agreed.output()).contains("fresh: The topic has up to 1 record.");
+    script.output("topics delete fresh");
+  }
+
+  @Test
+  void aPolicyIsNotChangedIfTheRetentionIsShortenedDuringTheQuestion() throws Exception {
+    script.output("topics create table -c cleanup.policy=compact -c retention.ms=30d");
+    Process process = untilAsked("topics config set table cleanup.policy=delete");
+    script.output("topics config set table retention.ms=1h");
+
+    assertThat(typing("y", process).output()).contains("Nothing was done", "older than 1 h");
+    assertThat(script.output("topics config get table --own")).contains("compact");
+    script.output("topics delete table");
+  }
+
+  @Test
+  void theProgressOfRedrivesIsDeletedOnlyAfterAYes() throws Exception {
+    script.output("topics create letters");
+    script.output("groups reset jobs.redrive --share -t letters --to end --execute");
+
+    assertThat(typing("n", "groups delete jobs.redrive").output())
+        .containsSubsequence("progress of the redrives of jobs", QUESTION, "Nothing was changed.");
+    assertThat(script.output("groups list")).contains("jobs.redrive");
+    script.output("topics delete letters");
+  }
+
   @Test
   void aTopicIsDeletedOnlyAfterAYes() throws Exception {
     fill("orders");
@@ -101,13 +148,7 @@ class QuestionsTest {
   @Test
   void aTopicThatIsCreatedDuringTheQuestionStays() throws Exception {
     script.output("topics create early");
-    Process process = atTerminal("topics delete early late");
-    StringBuilder screen = new StringBuilder();
-    while (screen.indexOf(QUESTION) < 0) {
-      int next = process.getInputStream().read();
-      assertThat(next).as("%s", screen).isNotNegative();
-      screen.append((char) next);
-    }
+    Process process = untilAsked("topics delete early late");
     script.output("topics create late");
 
     Terminal.Result agreed = typing("y", process);

@@ -2,13 +2,18 @@ package io.barnabas.conformance;
 
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.barnabas.admin.changes.OffsetsChange;
 import io.barnabas.admin.changes.OffsetsChange.Move;
 import io.barnabas.admin.changes.SettingsChange;
 import io.barnabas.admin.changes.TopicDeletion;
+import io.barnabas.admin.clients.ClientView;
+import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.admin.config.TopicSettingView;
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.records.ScanPage;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.net.http.HttpClient;
@@ -18,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -26,10 +32,12 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jose4j.json.JsonUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -178,6 +186,115 @@ class ChangesApiTest {
     assertThat(api.expect(422, "DELETE", "topics/" + internal + "?id=" + id.topicId(), ""))
         .contains("internal topic");
     assertThat(admin.listTopics().names().get()).doesNotContain("doomed");
+  }
+
+  private Map<String, Object> previewSettings(String topic, String name, String value)
+      throws Exception {
+    Map<String, Object> wanted = Map.of("set", Map.of(name, value));
+    Map<String, Object> shown =
+        new HashMap<>(
+            JsonUtil.parseJson(
+                api.expect(200, "POST", "topics/" + topic + "/settings/preview", wanted)));
+    shown.keySet().retainAll(List.of("id", "changes", "state"));
+    return shown;
+  }
+
+  private void write(String topic, int records) throws Exception {
+    for (int i = 0; i < records; i++) {
+      api.expect(
+          200,
+          "POST",
+          "topics/" + topic + "/records",
+          Map.of("record", Map.of("key", "k", "value", "v")));
+    }
+  }
+
+  @Test
+  void aChangeOfSettingsIsRefusedIfAnotherSettingHasMadeItDeleteRecords() throws Exception {
+    create("table");
+    confirm(200, preview("table", Map.of("cleanup.policy", "compact")));
+    Map<String, Object> harmless = previewSettings("table", "retention.ms", "1h");
+    confirm(200, preview("table", Map.of("cleanup.policy", "delete")));
+
+    assertThat(api.expect(422, "POST", "topics/table/settings", harmless))
+        .contains("Records older than 1 h are deleted");
+    assertThat(setting("table", "retention.ms").isOwn()).isFalse();
+
+    Map<String, Object> shown = previewSettings("table", "retention.ms", "30s");
+    write("table", 2);
+    api.expect(200, "POST", "topics/table/settings", shown);
+    assertThat(setting("table", "retention.ms").value()).isEqualTo("30000");
+  }
+
+  /** Previews the deletion of a topic, and returns the path that confirms it. */
+  private String previewDeletion(String topic) throws Exception {
+    var shown = JsonUtil.parseJson(api.expect(200, "GET", "topics/" + topic + "/deletion", ""));
+    return "topics/%s?id=%s&state=%s".formatted(topic, shown.get("id"), shown.get("state"));
+  }
+
+  @Test
+  void aDeletionIsRefusedIfTheTopicHasComeIntoUseButNotIfItWasShownAsBusy() throws Exception {
+    api.expect(200, "POST", "topics", Map.of("topic", "unused"));
+    String empty = previewDeletion("unused");
+    api.expect(200, "POST", "topics/unused/partitions", Map.of("partitions", 2));
+    write("unused", 3);
+    commit("newcomer", "unused", 0);
+    assertThat(api.expect(422, "DELETE", empty, ""))
+        .contains("up to 3 records", "2 partitions", "The group newcomer reads it.");
+
+    String busy = previewDeletion("unused");
+    write("unused", 3);
+    api.expect(200, "DELETE", busy, "");
+  }
+
+  @Test
+  void aResetToAnOffsetThatWasDeletedMeanwhileIsRefused() throws Exception {
+    create("replayed");
+    commit("replay", "replayed", 8);
+    Map<String, Object> wanted = Map.of("group", "replay", "to", "beginning");
+    OffsetsChange plan = api.post("offset-resets/preview", wanted, OffsetsChange.class);
+    var first = Map.of(new TopicPartition("replayed", 0), RecordsToDelete.beforeOffset(2));
+    admin.deleteRecords(first).all().get();
+    assertThat(api.expect(422, "POST", "offset-resets", plan)).contains("no longer has offset 0");
+  }
+
+  @Test
+  void aTopicIsCreatedWithoutDescribeConfigs() throws Exception {
+    node.allow("reader", TOPIC, "mine", AclOperation.CREATE);
+    assertThat(
+            api.as("reader")
+                .expect(200, "POST", "topics", Map.of("topic", "mine", "partitions", 2)))
+        .contains("\"id\":null,\"partitions\":2,\"replicas\":null");
+    assertThat(admin.listTopics().names().get()).contains("mine");
+  }
+
+  @Test
+  void refusedWritesAreAWarningAboutTheClientsOfTheCluster() throws Exception {
+    Map<String, String> tiny = Map.of("max.message.bytes", "10");
+    api.expect(200, "POST", "topics", Map.of("topic", "narrow", "settings", tiny));
+    Map<String, Object> settings = new HashMap<>(node.login(SecuredNode.SUPER_USER));
+    settings.put("client.id", "membership-service");
+    try (Producer<String, String> producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      Await.until(
+          "the verdict on clients is bad",
+          LIMIT_MS,
+          () -> {
+            assertThatThrownBy(producer.send(new ProducerRecord<>("narrow", "v"))::get)
+                .hasCauseInstanceOf(RecordTooLargeException.class);
+            return api.get("explain/cluster", Explanation.class).findings().stream()
+                .anyMatch(it -> it.is(TopicCause.WRITES_REFUSED) && it.isProblem());
+          });
+    }
+    List<ClientView> clients = api.get("clients", ClientsView.class).clients();
+    assertThat(clients)
+        .filteredOn(it -> it.key().clientId().equals("membership-service"))
+        .extracting(ClientView::isOwn)
+        .containsExactly(false);
+    assertThat(clients)
+        .filteredOn(it -> it.key().clientId().startsWith("barnabas-console@"))
+        .extracting(ClientView::isOwn)
+        .containsOnly(true);
   }
 
   private OffsetsChange previewReset(String key, Object value) throws Exception {

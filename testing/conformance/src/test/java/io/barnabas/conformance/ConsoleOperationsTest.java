@@ -134,8 +134,10 @@ class ConsoleOperationsTest {
     assertThat(offset("long", OffsetSpec.earliest())).isZero();
 
     produce("long", 1);
-    confirm(api, path, all, "id", "partitions").ok();
-    confirm(api, path, all, "id", "partitions").ok();
+    Response some = api.post(path + "/preview", "{'before':'4'}");
+    assertThat(confirm(api, path, some, "id", "partitions").text("offsets")).isEqualTo("4");
+    assertThat(confirm(api, path, all, "id", "partitions").text("offsets")).isEqualTo("6");
+    assertThat(confirm(api, path, all, "id", "partitions").text("offsets")).isEqualTo("0");
     isRefused(api.post(path, trimBefore(-1, all.text("id"))), 400, "of its preview");
     assertThat(offset("long", OffsetSpec.earliest())).isEqualTo(10);
 
@@ -220,6 +222,52 @@ class ConsoleOperationsTest {
     Response deletion = api.get("/group/deletion?group=jobs");
     assertThat(deletion.text("share")).isEqualTo("true");
     deleteGroup(api, deletion).ok();
+  }
+
+  private void hasWaitingDeadLetters(String group, int count) throws Exception {
+    assertThat(api.get("/group?group=" + group).ok())
+        .contains("\"waitingDeadLetters\":\"%s\"".formatted(count));
+  }
+
+  @Test
+  void theStoredDeadLettersAreCountedAndDeletionsSayWhatDependsOnThem() throws Exception {
+    // No leader has written these, so the leaders' counters are zero, as after a restart.
+    PlantedDeadLetters queue = PlantedDeadLetters.create(admin, "mail", Map.of());
+    for (String copy : List.of("a", "b", "c")) {
+      producer.send(queue.letter(0, copy)).get();
+    }
+    hasWaitingDeadLetters("mail", 3);
+    assertThat(api.get("/explain/group?group=mail").ok()).contains("3 dead letters are waiting");
+    redrive(api, api.post("/redrives/preview", "{'group':'mail'}")).ok();
+    hasWaitingDeadLetters("mail", 0);
+
+    assertThat(api.get("/group/deletion?group=mail.redrive").text("warnings"))
+        .contains("the next redrive sends all dead letters again");
+    assertThat(api.get("/group/deletion?group=mail").text("warnings")).isEqualTo("[]");
+    assertThat(api.get("/topics/" + queue.topic() + "/deletion").text("warnings"))
+        .contains("This is a dead letter topic.");
+  }
+
+  @Test
+  void aNewUserDoesNotReplaceOneThatWasCreatedMeanwhile() throws Exception {
+    String state = api.get("/users/effect?user=Carol").text("state");
+    String body = Json.of(Map.of("user", "Carol", "password", "secret", "state", state));
+    api.send("PUT", "/users", body).ok();
+    isRefused(api.send("PUT", "/users", body), 422, "The user Carol exists.");
+    assertThat(api.get("/users?search=cAROL").text("total")).isEqualTo("1");
+  }
+
+  @Test
+  void aChangeOfAclsIsRefusedIfItTakesAwayMoreThanItShowed() throws Exception {
+    String deny =
+        "{'create':[{'principal':'User:*','permission':'deny','operation':'write','host':'*',"
+            + "'resourceType':'TOPIC','resourceName':'ledger','patternType':'LITERAL'}]";
+    String state = api.post("/acls/effect", deny + "}").text("state");
+    node.allow("reader", TOPIC, "ledger", AclOperation.WRITE);
+    isRefused(api.post("/acls", deny + ",'state':'" + state + "'}"), 422, "User:reader would lose");
+
+    String newer = api.post("/acls/effect", deny + "}").text("state");
+    api.post("/acls", deny + ",'state':'" + newer + "'}").ok();
   }
 
   @Test

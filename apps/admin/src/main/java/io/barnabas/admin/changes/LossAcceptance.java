@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.client.Responses;
@@ -89,6 +90,17 @@ public final class LossAcceptance {
   /** The losses that {@link #accept} will accept. */
   public RecordLosses losses() {
     return found.stream().map(Found::losses).reduce(RecordLosses.NONE, RecordLosses::plus);
+  }
+
+  public Effect effect() {
+    RecordLosses losses = losses();
+    List<Part> parts = new ArrayList<>();
+    for (RecordLosses.OnNode each : losses.listed()) {
+      String kind = "%s %s %s".formatted(each.id(), each.node(), each.loss().timeMs());
+      parts.add(Part.of(kind, "%s has lost records. %s".formatted(each.id(), each.sentence())));
+    }
+    parts.add(Part.atMost("unlisted", "More records are lost than are listed.", losses.unlisted()));
+    return new Effect(parts);
   }
 
   /**

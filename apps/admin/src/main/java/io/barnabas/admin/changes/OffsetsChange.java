@@ -1,13 +1,19 @@
 package io.barnabas.admin.changes;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.groups.GroupReset;
 import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.OffsetReset;
+import io.barnabas.admin.topics.OffsetTarget;
 import io.barnabas.admin.topics.Topics;
+import io.barnabas.admin.units.Amounts;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -82,7 +88,7 @@ public record OffsetsChange(String group, List<Move> partitions) {
    * Commits the previewed offsets.
    *
    * @throws AdminException if a topic was recreated, or the group has members, or its offsets have
-   *     changed since the preview
+   *     changed since the preview, or a new offset is no longer in its log
    */
   public void confirm(Admin admin) {
     if (partitions.isEmpty() || partitions.stream().anyMatch(move -> move.then() < 0)) {
@@ -93,7 +99,45 @@ public record OffsetsChange(String group, List<Move> partitions) {
     GroupReset reset =
         GroupReset.ifUnchanged(
             admin, group, partitions.stream().map(OffsetsChange::planned).toList());
+    planAgain(admin).effect().requireCoveredBy(effect());
     var _ = reset.execute(admin);
+  }
+
+  /** Previews the same new offsets against the present logs. */
+  private OffsetsChange planAgain(Admin admin) {
+    Map<TopicPartition, Move> shown = new HashMap<>();
+    partitions.forEach(move -> shown.put(planned(move).id(), move));
+    List<Move> moves = new ArrayList<>();
+    for (OffsetTarget log : OffsetTarget.bounds(admin, shown.keySet())) {
+      Move move = Objects.requireNonNull(shown.get(log.id()));
+      if (move.then() < log.start() || move.then() > log.end()) {
+        // A consumer would continue where its auto.offset.reset says, and might skip all records.
+        throw new AdminException(
+            "The log of %s has changed meanwhile, and no longer has offset %s: start again."
+                .formatted(log.id(), move.then()));
+      }
+      moves.add(
+          move(
+              new GroupReset.Partition(log.id(), move.committed(), move.then(), log.end()),
+              move.topicId(),
+              log.start()));
+    }
+    return new OffsetsChange(group, moves);
+  }
+
+  private Effect effect() {
+    long skipped = partitions.stream().mapToLong(Move::skipped).sum();
+    long repeated = partitions.stream().mapToLong(Move::repeated).sum();
+    return new Effect(
+        List.of(
+            Part.atMost(
+                "skipped",
+                "The group skips up to %s.".formatted(Amounts.count(skipped, "record")),
+                skipped),
+            Part.atMost(
+                "repeated",
+                "The group reads up to %s again.".formatted(Amounts.count(repeated, "record")),
+                repeated)));
   }
 
   private static GroupReset.Partition planned(Move move) {

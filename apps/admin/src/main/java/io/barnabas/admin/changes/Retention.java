@@ -1,5 +1,6 @@
 package io.barnabas.admin.changes;
 
+import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
@@ -39,10 +40,10 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
   }
 
   /**
-   * Returns warnings about the records that this retention would delete and the retention {@code
+   * Returns the losses of the records that this retention would delete and the retention {@code
    * before} keeps. The list is empty if there are none.
    */
-  List<String> lossesSince(Retention before, Admin admin, Reports reports, TopicDescription topic) {
+  List<Part> lossesSince(Retention before, Admin admin, Reports reports, TopicDescription topic) {
     boolean startsCompaction = compacts && !before.compacts;
     boolean endsTiering = before.isTiered && !isTiered;
     if (maxAgeMs >= before.maxAgeMs
@@ -53,45 +54,60 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
     }
     TopicContent content = TopicContent.read(admin, topic);
     String all = Amounts.count(content.offsetCount(), "record");
-    List<String> losses = new ArrayList<>();
+    Arrivals arrivals = Arrivals.read(admin, content.ends());
+    List<Part> losses = new ArrayList<>();
     if (maxAgeMs < before.maxAgeMs) {
-      long older = content.offsetsOlderThan(admin, Math.max(0, Times.nowMs() - maxAgeMs));
-      losses.add(
-          "Records older than %s are deleted, in whole segments: now up to %s of %s."
-              .formatted(formatMaxAge(), Amounts.count(older), all));
+      losses.add(lossByAge(admin, content, arrivals));
     }
     if (maxBytes < before.maxBytes) {
-      losses.add(
+      String sentence =
           "The oldest records of each partition are deleted down to %s, in whole segments%s."
               .formatted(
-                  Amounts.bytes(maxBytes), describeExcessBytes(content.bytes(admin, reports))));
+                  Amounts.bytes(maxBytes), describeExcessBytes(content.bytes(admin, reports)));
+      losses.add(arrivals.records("down to " + maxBytes, sentence, content.offsetCount()));
     }
     if (endsTiering) {
-      losses.add(
+      long remote = content.offsetsOffDisk(admin);
+      String sentence =
           "The records that are only in the object store are deleted: now up to %s of %s."
-              .formatted(Amounts.count(content.offsetsOffDisk(admin)), all));
+              .formatted(Amounts.count(remote), all);
+      losses.add(arrivals.records("only in the object store", sentence, remote));
     }
     if (startsCompaction) {
-      losses.add(
+      String sentence =
           ("Compaction keeps only the newest record of each key, of now up to %s. It deletes"
                   + " records without a key, and producers can no longer write them.")
-              .formatted(all));
+              .formatted(all);
+      losses.add(arrivals.records("compaction", sentence, content.offsetCount()));
     }
     if (topic.isInternal()) {
-      losses.add("This topic is internal: its records are groups, offsets or transactions.");
-    }
-    if (content.unknownPartitions() > 0) {
       losses.add(
-          "The counts leave out %s without a leader."
-              .formatted(Amounts.count(content.unknownPartitions(), "partition")));
+          Part.of("This topic is internal: its records are groups, offsets or transactions."));
     }
+    TopicContent.uncounted(content.unknownPartitions()).ifPresent(losses::add);
     return List.copyOf(losses);
+  }
+
+  /** Records keep growing older, so the limit includes those that expire before a confirmation. */
+  private Part lossByAge(Admin admin, TopicContent content, Arrivals arrivals) {
+    long oldestKeptMs = Times.nowMs() - maxAgeMs;
+    long older = content.offsetsOlderThan(admin, Math.max(0, oldestKeptMs));
+    long soonOlder =
+        content.offsetsOlderThan(
+            admin, Math.max(0, oldestKeptMs + Arrivals.TIME_TO_CONFIRM.toMillis()));
+    String sentence =
+        "Records older than %s are deleted, in whole segments: now up to %s of %s."
+            .formatted(
+                formatMaxAge(),
+                Amounts.count(older),
+                Amounts.count(content.offsetCount(), "record"));
+    return new Part("older than " + maxAgeMs, sentence, older, arrivals.limitOf(soonOlder));
   }
 
   private String formatMaxAge() {
     return maxAgeMs < 1_000
         ? maxAgeMs + " ms"
-        : Amounts.duration(maxAgeMs).replaceFirst(" 0 .$", "");
+        : Amounts.duration(maxAgeMs).replaceFirst(" 0 [a-z]+$", "");
   }
 
   private String describeExcessBytes(Optional<Map<TopicPartition, Long>> bytes) {

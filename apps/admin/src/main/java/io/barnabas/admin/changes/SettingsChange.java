@@ -2,10 +2,12 @@ package io.barnabas.admin.changes;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.config.TopicSettingView;
 import io.barnabas.admin.topics.Topics;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,9 +23,15 @@ import org.apache.kafka.common.Uuid;
  *
  * @param losses sentences on the records that the change deletes; empty if it deletes none
  * @param warnings sentences on values that look like mistakes
+ * @param consequences the parts of the {@link #effect}
  */
 public record SettingsChange(
-    String topic, Uuid id, List<Change> changes, List<String> losses, List<String> warnings) {
+    String topic,
+    Uuid id,
+    List<Change> changes,
+    List<String> losses,
+    List<String> warnings,
+    @Json.Ignore List<Part> consequences) {
   /**
    * The values of a setting that are in effect before and after.
    *
@@ -54,13 +62,48 @@ public record SettingsChange(
     now.forEach((key, setting) -> before.put(key, setting.value()));
     Map<String, String> after = new HashMap<>(before);
     changes.forEach(change -> after.put(change.setting(), change.after()));
-    List<String> losses =
+    List<Part> losses =
         Retention.of(after).lossesSince(Retention.of(before), admin, reports, topic);
     Map<String, String> written = new HashMap<>(set);
     unset.forEach(key -> written.put(key, find(now, key).inherited()));
     int replicas = topic.partitions().stream().mapToInt(it -> it.replicas().size()).min().orElse(1);
+    List<Part> consequences = new ArrayList<>(List.of(TopicContent.identity(topic.topicId())));
+    consequences.addAll(losses);
+    // A confirmation has only the converted values, whose warnings may differ from the written.
+    SettingWarnings.of(ResourceSettings.convertUnits(written), replicas)
+        .forEach(warning -> consequences.add(Part.of(warning)));
     return new SettingsChange(
-        name, topic.topicId(), changes, losses, SettingWarnings.of(written, replicas));
+        name,
+        topic.topicId(),
+        changes,
+        losses.stream().map(Part::sentence).toList(),
+        SettingWarnings.of(written, replicas),
+        consequences);
+  }
+
+  /** Previews the changes of an earlier preview again. */
+  public static SettingsChange planAgain(
+      Admin admin, Reports reports, String name, List<Change> changes) {
+    return plan(admin, reports, name, valuesToSet(changes), namesToUnset(changes));
+  }
+
+  /** Returns the parts of the effect that delete records. */
+  public List<Part> lossParts() {
+    return consequences.stream().filter(it -> losses.contains(it.sentence())).toList();
+  }
+
+  public Effect effect() {
+    return new Effect(consequences);
+  }
+
+  private static Map<String, String> valuesToSet(List<Change> changes) {
+    return changes.stream()
+        .filter(it -> !it.isUnset())
+        .collect(Collectors.toMap(Change::setting, Change::after, (_, last) -> last));
+  }
+
+  private static List<String> namesToUnset(List<Change> changes) {
+    return changes.stream().filter(Change::isUnset).map(Change::setting).toList();
   }
 
   /**
@@ -71,8 +114,6 @@ public record SettingsChange(
   public static void confirm(Admin admin, String name, Uuid id, List<Change> changes) {
     Map<String, TopicSettingView> now = settings(admin, name);
     Topics.requireSame(Topics.describe(admin, name), id);
-    Map<String, String> set = new HashMap<>();
-    List<String> unset = new ArrayList<>();
     for (Change change : changes) {
       TopicSettingView setting = find(now, change.setting());
       if (!setting.value().equals(change.before())
@@ -80,13 +121,8 @@ public record SettingsChange(
         throw new AdminException(
             "The setting %s has changed meanwhile: start again.".formatted(change.setting()));
       }
-      if (change.isUnset()) {
-        unset.add(change.setting());
-      } else {
-        set.put(change.setting(), change.after());
-      }
     }
-    ResourceSettings.ofTopic(name).alter(admin, set, unset);
+    ResourceSettings.ofTopic(name).alter(admin, valuesToSet(changes), namesToUnset(changes));
   }
 
   private static Map<String, TopicSettingView> settings(Admin admin, String topic) {

@@ -1,10 +1,12 @@
 package io.barnabas.admin.changes;
 
+import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.TopicSettingView;
 import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionChoice;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import io.barnabas.reports.tiering.TieringQuery;
 import java.util.HashMap;
@@ -17,6 +19,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
@@ -43,6 +46,19 @@ record TopicContent(
    */
   int unknownPartitions() {
     return partitions.size() - starts.size();
+  }
+
+  /** Returns the consequence that some partitions are not counted, if there are any. */
+  static Optional<Part> uncounted(int partitions) {
+    String sentence =
+        "The counts leave out %s without a leader."
+            .formatted(Amounts.count(partitions, "partition"));
+    return Optional.of(Part.atMost("uncounted", sentence, partitions)).filter(_ -> partitions > 0);
+  }
+
+  /** Returns the part of an effect which says that it concerns the topic with this ID. */
+  static Part identity(Uuid id) {
+    return Part.of(id.toString(), "The topic was deleted and created again.");
   }
 
   /**
@@ -104,12 +120,17 @@ record TopicContent(
   }
 
   private boolean mayBeTiered(Admin admin) {
+    return isOn(admin, TieredTopicSettings.ENABLE).orElseGet(() -> offsetsOffDisk(admin) > 0);
+  }
+
+  /** Reads a boolean setting of the topic. The result is empty without DescribeConfigs. */
+  Optional<Boolean> isOn(Admin admin, String setting) {
     try {
-      return TopicSettingView.list(admin, topic).stream()
-          .anyMatch(it ->
-              it.setting().equals(TieredTopicSettings.ENABLE) && Boolean.parseBoolean(it.value()));
+      return Optional.of(
+          TopicSettingView.list(admin, topic).stream()
+              .anyMatch(it -> it.setting().equals(setting) && Boolean.parseBoolean(it.value())));
     } catch (TopicAuthorizationException e) {
-      return offsetsOffDisk(admin) > 0;
+      return Optional.empty();
     }
   }
 

@@ -3,9 +3,13 @@ package io.barnabas.admin.changes;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.queues.ShareOffsets;
 import io.barnabas.admin.topics.Topics;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.settings.ShareGroupSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +45,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  *     assigned to it
  * @param groupCount the number of all such groups
  * @param mayHaveMoreGroups whether a coordinator did not respond
+ * @param recentOffsets how many of the offsets were written in the last minute
+ * @param warnings sentences on what else depends on the topic
  */
 public record TopicDeletion(
     String topic,
@@ -51,8 +57,14 @@ public record TopicDeletion(
     Optional<Long> bytes,
     List<String> groups,
     int groupCount,
-    boolean mayHaveMoreGroups) {
+    boolean mayHaveMoreGroups,
+    long recentOffsets,
+    List<String> warnings) {
   private static final int MAX_NAMED_GROUPS = 20;
+
+  private static final String HOLDS_DEAD_LETTERS =
+      "This is a dead letter topic. Its dead letters can no longer be redriven, and the share"
+          + " groups that use it keep their failed records pending until it exists again.";
 
   /**
    * The number of groups that are queried together, which bounds the memory for their responses.
@@ -88,7 +100,32 @@ public record TopicDeletion(
             .map(sizes -> sizes.values().stream().mapToLong(it -> it).sum()),
         readers.stream().limit(MAX_NAMED_GROUPS).toList(),
         readers.size(),
-        !isComplete);
+        !isComplete,
+        Arrivals.read(admin, content.ends()).lastMinute(),
+        content.isOn(admin, ShareGroupSettings.TOPIC_OPT_IN).orElse(false)
+            ? List.of(HOLDS_DEAD_LETTERS)
+            : List.of());
+  }
+
+  public Effect effect() {
+    List<Part> parts = new ArrayList<>(List.of(TopicContent.identity(id)));
+    String records = "The topic has up to %s.".formatted(Amounts.count(offsets, "record"));
+    parts.add(new Arrivals(recentOffsets).records("records", records, offsets));
+    if (recentOffsets > 0) {
+      parts.add(Part.of("Producers are writing to it."));
+    }
+    String size = "It has %s.".formatted(Amounts.count(partitions, "partition"));
+    parts.add(Part.atMost("partitions", size, partitions));
+    groups.forEach(it -> parts.add(Part.of("The group %s reads it.".formatted(it))));
+    int unnamed = groupCount - groups.size();
+    String readers = "It is read by %s.".formatted(Amounts.count(groupCount, "group"));
+    parts.add(Part.atMost("unnamed groups", readers, unnamed));
+    if (mayHaveMoreGroups) {
+      parts.add(Part.of("A coordinator did not respond, so more groups may read it."));
+    }
+    TopicContent.uncounted(unknownPartitions).ifPresent(parts::add);
+    warnings.forEach(it -> parts.add(Part.of(it)));
+    return new Effect(parts);
   }
 
   /**

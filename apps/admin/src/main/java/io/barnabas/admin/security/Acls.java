@@ -147,7 +147,7 @@ public final class Acls {
     if (hasUselessWildcard(pattern)) {
       throw new InvalidArgumentException(
           ("No topic's name contains a star, so an ACL for '%s' would cover none. For all topics"
-                  + " that begin with a text, use a prefix (--prefix); for all, '*' alone.")
+               + " that begin with a text, match by prefix, without the star; for all, '*' alone.")
               .formatted(pattern.name()));
     }
   }

@@ -20,6 +20,15 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record OffsetTarget(@Json.Inline TopicPartition id, long start, long then, long end) {
   /**
+   * Reads the start and end offsets of the wanted partitions. Each target is the start offset.
+   *
+   * @throws AdminException if a partition has no leader
+   */
+  public static List<OffsetTarget> bounds(Admin admin, Set<TopicPartition> wanted) {
+    return read(admin, new OffsetReset.To(new LogPosition.Beginning()), wanted, Map.of());
+  }
+
+  /**
    * Resolves a reset to an offset in each wanted partition by asking the leaders. The result is
    * sorted by topic and partition.
    *

@@ -5,6 +5,7 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -22,6 +25,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Creates, grows and deletes topics. */
@@ -30,7 +34,23 @@ public final class Topics {
 
   private Topics() {}
 
-  public record Created(String topic, Uuid id, int partitions, int replicas) {}
+  /**
+   * A topic that was created. Without DescribeConfigs on it, the response has no details, so the ID
+   * is empty, and so are the numbers that were left to the cluster's defaults.
+   */
+  public record Created(
+      String topic, Optional<Uuid> id, Optional<Integer> partitions, Optional<Integer> replicas) {
+    /** Returns a sentence such as "Created orders: 3 partitions, 1 replica." */
+    public String sentence() {
+      String numbers =
+          Stream.of(
+                  partitions.map(it -> Amounts.count(it, "partition")),
+                  replicas.map(it -> Amounts.count(it, "replica")))
+              .flatMap(Optional::stream)
+              .collect(Collectors.joining(", "));
+      return "Created %s%s.".formatted(topic, numbers.isEmpty() ? "" : ": " + numbers);
+    }
+  }
 
   public record Grown(String topic, int partitions) {}
 
@@ -47,12 +67,18 @@ public final class Topics {
             names.stream()
                 .map(name -> new NewTopic(name, partitions, replicas).configs(configs))
                 .toList());
-    return name ->
-        new Created(
+    return name -> {
+      Blocking.await(created.values(), name);
+      try {
+        return new Created(
             name,
-            Blocking.await(created.topicId(name)),
-            Blocking.await(created.numPartitions(name)),
-            Blocking.await(created.replicationFactor(name)));
+            Optional.of(Blocking.await(created.topicId(name))),
+            Optional.of(Blocking.await(created.numPartitions(name))),
+            Optional.of(Blocking.await(created.replicationFactor(name))));
+      } catch (TopicAuthorizationException _) {
+        return new Created(name, Optional.empty(), partitions, replicas.map(Short::intValue));
+      }
+    };
   }
 
   /** Adds partitions to a topic, up to this total. */

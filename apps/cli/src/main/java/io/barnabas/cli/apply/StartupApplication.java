@@ -6,7 +6,6 @@ import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.declared.Declaration;
 import io.barnabas.admin.topics.Topics;
-import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.net.Client;
 import io.barnabas.settings.ClusterSettings;
@@ -210,11 +209,7 @@ public final class StartupApplication {
           Topics.create(
                   admin, List.of(name), topic.partitions(), topic.replicas(), topic.settings())
               .await(name);
-      LOG.info(
-          "Created {}: {}, {}.",
-          name,
-          Amounts.count(created.partitions(), "partition"),
-          Amounts.count(created.replicas(), "replica"));
+      LOG.info("{}", created.sentence());
     } catch (TopicExistsException _) {
       LOG.info("The topic {} exists, and stays as it is.", name);
     } catch (KafkaException e) {

@@ -3,11 +3,14 @@ package io.barnabas.cli.client;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.changes.Effect;
+import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.changes.SettingsChange;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.topics.TopicConfigs;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.options.Confirmation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -53,32 +56,33 @@ public record RetentionPreview(Admin admin, Reports reports) {
   }
 
   /**
-   * Returns sentences that describe the records that this change of a topic's settings would
-   * delete. Throws if the change is invalid.
+   * Describes the records that this change of a topic's settings would delete. Throws if the change
+   * is invalid.
    */
-  public List<String> previewTopicChange(
+  public Confirmation.Losses previewTopicChange(
       String topic, Map<String, String> set, List<String> unset) {
     ResourceSettings.ofTopic(topic).validate(admin, set, unset);
     return withWarnings(describeDeletedRecords(topic, set, unset), set);
   }
 
   /**
-   * Returns sentences that describe the records that this change of broker settings would delete in
-   * the topics that inherit them. Throws if the change is invalid.
+   * Describes the records that this change of broker settings would delete in the topics that
+   * inherit them. Throws if the change is invalid.
    */
-  public List<String> previewBrokerChange(
+  public Confirmation.Losses previewBrokerChange(
       ResourceSettings nodes, Map<String, String> set, List<String> unset) {
     nodes.validate(admin, set, unset);
-    List<String> losses = new ArrayList<>();
+    List<Part> losses = new ArrayList<>();
     topicsByRetentionOverrides()
         .forEach((kind, topics) -> losses.addAll(inheritedLosses(kind, topics, set, unset)));
     return withWarnings(losses, set);
   }
 
-  private static List<String> withWarnings(List<String> losses, Map<String, String> set) {
-    return losses.isEmpty()
-        ? losses
-        : Stream.concat(losses.stream(), ResourceSettings.retentionWarnings(set).stream()).toList();
+  private static Confirmation.Losses withWarnings(List<Part> losses, Map<String, String> set) {
+    Stream<String> warnings =
+        losses.isEmpty() ? Stream.empty() : ResourceSettings.retentionWarnings(set).stream();
+    return new Confirmation.Losses(
+        Stream.concat(losses.stream().map(Part::sentence), warnings).toList(), new Effect(losses));
   }
 
   /**
@@ -104,19 +108,22 @@ public record RetentionPreview(Admin admin, Reports reports) {
     return own;
   }
 
-  private List<String> inheritedLosses(
+  private List<Part> inheritedLosses(
       Map<String, String> own, List<String> topics, Map<String, String> set, List<String> unset) {
     Map<String, String> after = new TreeMap<>();
-    List<String> losses = new ArrayList<>();
+    List<Part> losses = new ArrayList<>();
     for (String name : INHERITED.stream().filter(each -> !own.containsKey(each)).toList()) {
       Optional.ofNullable(set.get(OF_NODES + name)).ifPresent(value -> after.put(name, value));
       if (unset.contains(OF_NODES + name)) {
         losses.add(
-            "%s: %s falls back to the next value, which may keep fewer records."
-                .formatted(Amounts.abbreviatedList(topics), name));
+            aboutAll(
+                topics,
+                name,
+                "%s: %s falls back to the next value, which may keep fewer records."
+                    .formatted(Amounts.abbreviatedList(topics), name)));
       }
     }
-    List<String> ofFirst =
+    List<Part> ofFirst =
         after.isEmpty() ? List.of() : describeDeletedRecords(topics.getFirst(), after, List.of());
     losses.addAll(ofFirst);
     if (!ofFirst.isEmpty()) {
@@ -125,12 +132,21 @@ public record RetentionPreview(Admin admin, Reports reports) {
           .subList(1, counted)
           .forEach(it -> losses.addAll(describeDeletedRecords(it, after, List.of())));
       if (counted < topics.size()) {
+        List<String> uncounted = topics.subList(counted, topics.size());
         losses.add(
-            "The same rule deletes records that are not counted here, of %s."
-                .formatted(Amounts.abbreviatedList(topics.subList(counted, topics.size()))));
+            aboutAll(
+                uncounted,
+                "uncounted",
+                "The same rule deletes records that are not counted here, of %s."
+                    .formatted(Amounts.abbreviatedList(uncounted))));
       }
     }
     return losses;
+  }
+
+  /** Returns a loss whose kind names all the topics, which its sentence may abbreviate. */
+  private static Part aboutAll(List<String> topics, String kind, String sentence) {
+    return Part.of(kind + " " + topics, sentence);
   }
 
   /**
@@ -138,16 +154,18 @@ public record RetentionPreview(Admin admin, Reports reports) {
    * it returns a warning instead of throwing, because an operator must still be able to shorten
    * retention, such as when a disk is full.
    */
-  private List<String> describeDeletedRecords(
+  private List<Part> describeDeletedRecords(
       String topic, Map<String, String> set, List<String> unset) {
     try {
-      return SettingsChange.plan(admin, reports, topic, set, unset).losses().stream()
-          .map(loss -> topic + ": " + loss)
+      return SettingsChange.plan(admin, reports, topic, set, unset).lossParts().stream()
+          .map(loss -> loss.about(topic))
           .toList();
     } catch (AdminException | KafkaException e) {
       return List.of(
-          "%s: Records may be deleted. They cannot be counted: %s"
-              .formatted(topic, ErrorMessages.of(e)));
+          Part.of(
+                  "uncounted",
+                  "Records may be deleted. They cannot be counted: " + ErrorMessages.of(e))
+              .about(topic));
     }
   }
 }

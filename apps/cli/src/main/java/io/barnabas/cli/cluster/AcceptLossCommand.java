@@ -1,5 +1,6 @@
 package io.barnabas.cli.cluster;
 
+import io.barnabas.admin.changes.Effect;
 import io.barnabas.admin.changes.LossAcceptance;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
@@ -11,7 +12,10 @@ import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -39,13 +43,24 @@ final class AcceptLossCommand extends ClientCommand.WithReports {
 
   private boolean isComplete;
 
+  private record Shown(LossAcceptance acceptance) implements Confirmation.Preview {
+    @Override
+    public List<String> losses() {
+      return acceptance.losses().sentences();
+    }
+
+    @Override
+    public Effect effect() {
+      return acceptance.effect();
+    }
+  }
+
   @Override
   protected void run(Admin admin, Reports reports, Output out) {
+    Set<TopicPartition> chosen = PartitionChoice.read(admin, choices);
+    Supplier<Shown> preview = () -> new Shown(LossAcceptance.preview(reports, chosen));
     LossAcceptance acceptance =
-        LossAcceptance.preview(reports, PartitionChoice.read(admin, choices));
-    if (confirmation.isNeeded(out)) {
-      confirmation.ask(out, acceptance.losses().sentences());
-    }
+        (confirmation.isNeeded(out) ? confirmation.ask(out, preview) : preview.get()).acceptance();
     LossAcceptance.Outcome outcome = acceptance.accept();
     isComplete = outcome.missing().isEmpty();
     out.show(outcome, () -> print(outcome, out));

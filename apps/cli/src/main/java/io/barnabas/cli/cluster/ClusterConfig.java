@@ -83,8 +83,12 @@ final class ClusterConfig extends CommandGroup {
         ResourceSettings nodes = settings(admin);
         if (RetentionPreview.affectsRetention(set, unset) && confirmation.isNeeded(out)) {
           try (Reports reports = cluster.reports()) {
-            confirmation.ask(
-                out, new RetentionPreview(admin, reports).previewBrokerChange(nodes, set, unset));
+            var _ =
+                confirmation.ask(
+                    out,
+                    () ->
+                        new RetentionPreview(admin, reports)
+                            .previewBrokerChange(nodes, set, unset));
           }
         }
         SettingsPrinter printer = new SettingsPrinter(nodes, admin, out);

@@ -2,6 +2,8 @@ package io.barnabas.cli.cluster;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.balance.LeaderElections;
+import io.barnabas.admin.changes.Effect;
+import io.barnabas.admin.changes.ElectionEffect;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.units.Amounts;
@@ -11,7 +13,9 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.reports.replicas.ElectionPreviewReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -104,13 +108,13 @@ final class ElectionCommands {
       }
       // The preview is skipped with --json, because programs expect exactly one object for each
       // partition.
-      if (!out.isJson()) {
-        preview(reports, chosen, out);
-      }
+      Effect shown = out.isJson() ? Effect.NONE : printPreview(reports, chosen, out);
       confirmation.askIfNeeded(
           out,
           "Each of these partitions that is offline loses the acknowledged records that its new"
-              + " leader lacks.");
+              + " leader lacks.",
+          shown,
+          () -> ElectionEffect.of(waiting(reports, chosen, _ -> {})));
       LeaderElections.electUnclean(admin, reports, chosen, each -> out.show(each, result(each)));
     }
 
@@ -125,14 +129,24 @@ final class ElectionCommands {
       out.progress("Nothing was changed.");
     }
 
-    private static void preview(Reports reports, Set<TopicPartition> chosen, Output out) {
+    private static Effect printPreview(Reports reports, Set<TopicPartition> chosen, Output out) {
+      Optional<List<ElectionPreviewReport.Partition>> waiting = waiting(reports, chosen, out::warn);
+      waiting.ifPresent(all -> all.forEach(each -> ElectionPreviewText.print(out, each)));
+      out.flush();
+      return ElectionEffect.of(waiting);
+    }
+
+    /** Previews the partitions that wait for an election. It is empty if the cluster cannot. */
+    private static Optional<List<ElectionPreviewReport.Partition>> waiting(
+        Reports reports, Set<TopicPartition> chosen, Consumer<String> warn) {
       try {
-        LeaderElections.previewUnclean(reports, chosen).stream()
-            .filter(ElectionPreviewReport.Partition::isWaiting)
-            .forEach(each -> ElectionPreviewText.print(out, each));
-        out.flush();
+        return Optional.of(
+            LeaderElections.previewUnclean(reports, chosen).stream()
+                .filter(ElectionPreviewReport.Partition::isWaiting)
+                .toList());
       } catch (AdminException | ApiException e) {
-        out.warn("There is no preview of what would be lost. " + e.getMessage());
+        warn.accept("There is no preview of what would be lost. " + e.getMessage());
+        return Optional.empty();
       }
     }
 

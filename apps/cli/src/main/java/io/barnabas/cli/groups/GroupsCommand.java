@@ -3,6 +3,7 @@ package io.barnabas.cli.groups;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
+import io.barnabas.admin.changes.Effect;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.explain.Finding;
@@ -14,12 +15,14 @@ import io.barnabas.admin.groups.GroupReset;
 import io.barnabas.admin.groups.GroupTable;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.Groups;
+import io.barnabas.admin.queues.Redrive;
 import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.admin.topics.OffsetReset;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.options.WatchOption;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
@@ -260,8 +263,17 @@ public final class GroupsCommand extends CommandGroup {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups.")
     private List<String> groups = List.of();
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run(Admin admin, Output out) {
+      List<String> warnings =
+          groups.stream().flatMap(it -> Redrive.deletionWarning(it).stream()).toList();
+      if (confirmation.isNeeded(out)) {
+        var _ = confirmation.ask(out, () -> new Confirmation.Losses(warnings, Effect.NONE));
+      } else {
+        warnings.forEach(out::warn);
+      }
       Outcomes<String> deleted = Groups.delete(admin, groups);
       PerName.run(
           groups,

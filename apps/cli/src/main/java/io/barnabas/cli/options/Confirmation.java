@@ -1,6 +1,7 @@
 package io.barnabas.cli.options;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.changes.Effect;
 import io.barnabas.cli.text.Output;
 import io.barnabas.console.metrics.ProcessFiles;
 import io.barnabas.world.real.RealWorld;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /**
@@ -39,22 +41,41 @@ public final class Confirmation {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal);
   }
 
+  /** What a command shows before it asks: the sentences on the losses, and their effect. */
+  public interface Preview {
+    List<String> losses();
+
+    Effect effect();
+  }
+
+  /** A preview that consists of nothing but its sentences and its effect. */
+  public record Losses(List<String> losses, Effect effect) implements Preview {}
+
   /**
-   * Prints what would be lost and asks for confirmation, unless the list is empty. Call it only if
+   * Prints what would be lost and asks for confirmation, unless nothing would be. After a yes, it
+   * computes the preview again, because the user may have taken any time to answer. Call it only if
    * {@link #isNeeded} is true.
    *
-   * @throws AdminException if the user does not answer yes
+   * @return the preview that the user saw
+   * @throws AdminException if the user does not answer yes, or the effect has become worse
    */
-  public void ask(Output out, List<String> losses) {
-    if (losses.isEmpty()) {
-      return;
+  public <P extends Preview> P ask(Output out, Supplier<P> preview) {
+    P shown = preview.get();
+    if (!shown.losses().isEmpty()) {
+      confirm(out, shown.losses(), shown.effect(), () -> preview.get().effect());
     }
+    return shown;
+  }
+
+  private static void confirm(
+      Output out, List<String> losses, Effect shown, Supplier<Effect> again) {
     losses.forEach(out::line);
     out.flush();
     String answer = terminal().orElseThrow().readLine("This cannot be undone. Continue? [y/N] ");
     if (answer == null || !Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
       throw new AdminException("Nothing was changed.");
     }
+    again.get().requireCoveredBy(shown);
   }
 
   /**
@@ -62,8 +83,18 @@ public final class Confirmation {
    * commands that cannot count the lost records in advance.
    */
   public void askIfNeeded(Output out, String loss) {
+    askIfNeeded(out, loss, Effect.NONE, () -> Effect.NONE);
+  }
+
+  /**
+   * Asks for confirmation of a preview that the command has already printed, if the command runs
+   * interactively.
+   *
+   * @param again computes the effect again after a yes
+   */
+  public void askIfNeeded(Output out, String loss, Effect shown, Supplier<Effect> again) {
     if (isNeeded(out)) {
-      ask(out, List.of(loss));
+      confirm(out, List.of(loss), shown, again);
     }
   }
 }

@@ -3,10 +3,13 @@ package io.barnabas.cli.topics;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.changes.Effect;
+import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.changes.TopicDeletion;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,11 +29,14 @@ import org.apache.kafka.common.Uuid;
  * @param ids the IDs of the previewed topics, so that a re-created topic of the same name is not
  *     deleted instead
  */
-record DeletionPreview(List<String> losses, Set<String> existing, Map<String, Uuid> ids) {
+record DeletionPreview(
+    List<String> losses, Effect effect, Set<String> existing, Map<String, Uuid> ids)
+    implements Confirmation.Preview {
   static DeletionPreview of(Admin admin, Reports reports, List<String> names) {
     Set<String> existing =
         Blocking.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
     List<String> losses = new ArrayList<>();
+    List<Part> parts = new ArrayList<>();
     Map<String, Uuid> ids = new HashMap<>();
     for (String name : names.stream().distinct().filter(existing::contains).toList()) {
       if (TopicImage.isInternal(name)) {
@@ -40,14 +46,16 @@ record DeletionPreview(List<String> losses, Set<String> existing, Map<String, Uu
       try {
         TopicDeletion plan = TopicDeletion.plan(admin, reports, name);
         losses.addAll(sentences(plan));
+        plan.effect().parts().forEach(part -> parts.add(part.about(name)));
         ids.put(name, plan.id());
       } catch (AdminException | KafkaException e) {
+        parts.add(Part.of("Its records cannot be counted.").about(name));
         losses.add(
             "Deleting %s loses all its records. They cannot be counted: %s"
                 .formatted(name, ErrorMessages.of(e)));
       }
     }
-    return new DeletionPreview(losses, existing, ids);
+    return new DeletionPreview(losses, new Effect(parts), existing, ids);
   }
 
   /** Deletes a previewed topic. Throws if the topic did not exist at the time of the preview. */
@@ -73,6 +81,12 @@ record DeletionPreview(List<String> losses, Set<String> existing, Map<String, Uu
                 (plan.offsets() > 0 ? "up to " : "") + Amounts.count(plan.offsets(), "record"),
                 plan.bytes().map(bytes -> " (" + Amounts.bytes(bytes) + ")").orElse(""),
                 Amounts.count(plan.partitions(), "partition")));
+    if (plan.recentOffsets() > 0) {
+      sentences.add(
+          "  Producers are writing to it: up to %s in the last minute. Later ones are lost too."
+              .formatted(Amounts.count(plan.recentOffsets(), "record")));
+    }
+    plan.warnings().forEach(warning -> sentences.add("  " + warning));
     int more = plan.groupCount() - plan.groups().size();
     if (plan.groupCount() > 0) {
       sentences.add(

@@ -225,13 +225,7 @@ public final class TopicsCommand extends CommandGroup {
           name -> {
             try {
               Topics.Created topic = outcomes.await(name);
-              out.show(
-                  topic,
-                  "Created %s: %s, %s."
-                      .formatted(
-                          name,
-                          Amounts.count(topic.partitions(), "partition"),
-                          Amounts.count(topic.replicas(), "replica")));
+              out.show(topic, topic.sentence());
               SettingsPrinter.warnOfRetention(settings, out);
             } catch (TopicExistsException e) {
               if (!ifNotExists) {
@@ -382,9 +376,8 @@ public final class TopicsCommand extends CommandGroup {
     private Outcomes<String> deleteIfAgreed(ClientFactory cluster, Admin admin, Output out) {
       DeletionPreview preview;
       try (Reports reports = cluster.reports()) {
-        preview = DeletionPreview.of(admin, reports, names);
+        preview = confirmation.ask(out, () -> DeletionPreview.of(admin, reports, names));
       }
-      confirmation.ask(out, preview.losses());
       return name -> {
         preview.delete(admin, name, force);
         return name;

@@ -1,5 +1,6 @@
 package io.barnabas.cli.topics;
 
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.cli.client.ClientCommand;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -71,12 +73,19 @@ final class TopicsConfig extends CommandGroup {
       try (Admin admin = cluster.admin()) {
         if (RetentionPreview.affectsRetention(set, unset) && confirmation.isNeeded(out)) {
           try (Reports reports = cluster.reports()) {
-            confirmation.ask(
-                out, new RetentionPreview(admin, reports).previewTopicChange(topic, set, unset));
+            var _ =
+                confirmation.ask(
+                    out,
+                    () ->
+                        new RetentionPreview(admin, reports).previewTopicChange(topic, set, unset));
           }
         }
         ResourceSettings.ofTopic(topic).alter(admin, set, unset);
-        printOverrides(admin, topic, out);
+        try {
+          printOverrides(admin, topic, out);
+        } catch (KafkaException e) {
+          out.warn("The settings were changed, but cannot be read back. " + ErrorMessages.of(e));
+        }
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.barnabas.console.api;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.changes.AccessEffects;
 import io.barnabas.admin.security.Acl;
 import io.barnabas.admin.security.AclChange;
 import io.barnabas.admin.security.AclEffect;
@@ -48,7 +49,9 @@ final class AclEndpoints {
 
   record PresetAcls(List<Acl> acls) {}
 
-  record AclChanges(List<Acl> create, List<Acl> delete, boolean force) {
+  record ShownAclEffect(@Json.Inline AclEffect preview, String state) {}
+
+  record AclChanges(List<Acl> create, List<Acl> delete, boolean force, Optional<String> state) {
     AclChange change() {
       return AclChange.of(create, delete);
     }
@@ -80,28 +83,36 @@ final class AclEndpoints {
             "/acls/effect",
             "What creating and deleting these ACLs would take away. Changes nothing.",
             AclChanges.class,
-            AclEffect.class,
-            (caller, input) ->
-                input
-                    .change()
-                    .effect(
-                        caller.admin(), subject(caller), ClientEndpoints.busiestClients(caller))),
+            ShownAclEffect.class,
+            (caller, input) -> {
+              AclEffect preview = preview(caller, input);
+              return new ShownAclEffect(preview, AccessEffects.of(preview).state());
+            }),
         Endpoint.post(
             "/acls",
             "Creates ACLs, then deletes exactly the given ones. A change after which the caller"
                 + " could not manage ACLs needs force.",
             AclChanges.class,
             AclEffect.class,
-            (caller, input) ->
-                input.change().apply(caller.admin(), subject(caller), input.force())));
+            AclEndpoints::apply));
+  }
+
+  private static AclEffect preview(Caller caller, AclChanges input) {
+    return input
+        .change()
+        .effect(caller.admin(), subject(caller), ClientEndpoints.busiestClients(caller));
+  }
+
+  private static AclEffect apply(Caller caller, AclChanges input) {
+    input.state().ifPresent(it -> AccessEffects.of(preview(caller, input)).requireCoveredBy(it));
+    return input.change().apply(caller.admin(), subject(caller), input.force());
   }
 
   private static AclList list(Caller caller, AclSearch input) {
-    String text = input.search().orElse("");
     List<Acl> acls =
         Acls.list(caller.admin(), ResourcePatternFilter.ANY, input.user().map(Acl::principalOf))
             .stream()
-            .filter(each -> each.principal().contains(text) || each.resource().contains(text))
+            .filter(each -> ListFilter.matches(input.search(), each.principal(), each.resource()))
             .toList();
     AclRules rules = AclRules.readIfAllowed(caller.admin()).orElse(AclRules.STRICT);
     return new AclList(

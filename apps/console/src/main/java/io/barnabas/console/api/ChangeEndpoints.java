@@ -12,6 +12,7 @@ import io.barnabas.admin.topics.OffsetReset;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.console.endpoint.Endpoint;
+import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,11 +33,13 @@ final class ChangeEndpoints {
       Optional<Short> replicas,
       Map<String, String> settings) {}
 
-  record CreatedTopic(String topic, Uuid id, int partitions, int replicas, List<String> warnings) {}
+  record CreatedTopic(@Json.Inline Topics.Created created, List<String> warnings) {}
 
   record Growth(String topic, int partitions) {}
 
-  record Deletion(String topic, Uuid id) {}
+  record ShownDeletion(@Json.Inline TopicDeletion preview, String state) {}
+
+  record Deletion(String topic, Uuid id, @Json.OmitEmpty Optional<String> state) {}
 
   /**
    * The input for previewing the deletion of a topic's oldest records. The components match the
@@ -50,7 +53,13 @@ final class ChangeEndpoints {
 
   record WantedSettings(String topic, Map<String, String> set, List<String> unset) {}
 
-  record ConfirmedSettings(String topic, Uuid id, List<SettingsChange.Change> changes) {}
+  record ShownSettings(@Json.Inline SettingsChange preview, String state) {}
+
+  record ConfirmedSettings(
+      String topic,
+      Uuid id,
+      List<SettingsChange.Change> changes,
+      @Json.OmitEmpty Optional<String> state) {}
 
   /**
    * The input for previewing a reset of a group's offsets. The components match the options of
@@ -82,16 +91,23 @@ final class ChangeEndpoints {
                 Topics.addPartitions(caller.adminWithLongTimeouts(), in.topic(), in.partitions())),
         Endpoint.state(
             "/topics/{topic}/deletion",
-            "What is lost if the topic is deleted, and the id that its deletion needs.",
+            "What is lost if the topic is deleted, and the id and state for its deletion.",
             Named.class,
-            TopicDeletion.class,
-            (caller, in) -> TopicDeletion.plan(caller.admin(), caller.reports(), in.topic())),
+            ShownDeletion.class,
+            (caller, in) -> {
+              TopicDeletion preview = planDeletion(caller, in.topic());
+              return new ShownDeletion(preview, preview.effect().state());
+            }),
         Endpoint.delete(
             "/topics/{topic}",
-            "Deletes the topic, if it still has this id.",
+            "Deletes the topic, if it still has this id, and loses no more than the preview with"
+                + " this state.",
             Deletion.class,
             Deletion.class,
             (caller, in) -> {
+              in.state()
+                  .ifPresent(
+                      shown -> planDeletion(caller, in.topic()).effect().requireCoveredBy(shown));
               TopicDeletion.confirm(caller.adminWithLongTimeouts(), in.topic(), in.id());
               return in;
             }));
@@ -109,14 +125,13 @@ final class ChangeEndpoints {
                     caller.admin(), in.topic(), in.partitions(), LogPosition.parse(in.before()))),
         Endpoint.post(
             "/topics/{topic}/trim",
-            "Deletes the records before the offsets of a preview, unless the topic was recreated.",
+            "Deletes the records before the offsets of a preview, and says how many were left to"
+                + " delete.",
             ConfirmedTrim.class,
-            ConfirmedTrim.class,
-            (caller, in) -> {
-              TopicTrim.confirm(
-                  caller.adminWithLongTimeouts(), in.topic(), in.id(), in.partitions());
-              return in;
-            }));
+            TopicTrim.class,
+            (caller, in) ->
+                TopicTrim.confirm(
+                    caller.adminWithLongTimeouts(), in.topic(), in.id(), in.partitions())));
   }
 
   private static List<Endpoint<?, ?>> settings() {
@@ -131,16 +146,26 @@ final class ChangeEndpoints {
             "/topics/{topic}/settings/preview",
             "Validates a change of settings, and says which records it would delete.",
             WantedSettings.class,
-            SettingsChange.class,
-            (caller, in) ->
-                SettingsChange.plan(
-                    caller.admin(), caller.reports(), in.topic(), in.set(), in.unset())),
+            ShownSettings.class,
+            (caller, in) -> {
+              SettingsChange preview =
+                  SettingsChange.plan(
+                      caller.admin(), caller.reports(), in.topic(), in.set(), in.unset());
+              return new ShownSettings(preview, preview.effect().state());
+            }),
         Endpoint.post(
             "/topics/{topic}/settings",
-            "Applies the changes of a preview, unless the topic or these settings have changed.",
+            "Applies the changes of a preview, unless these settings have changed, or the effect is"
+                + " worse than its state.",
             ConfirmedSettings.class,
             ConfirmedSettings.class,
             (caller, in) -> {
+              in.state()
+                  .ifPresent(shown ->
+                      SettingsChange.planAgain(
+                              caller.admin(), caller.reports(), in.topic(), in.changes())
+                          .effect()
+                          .requireCoveredBy(shown));
               SettingsChange.confirm(caller.admin(), in.topic(), in.id(), in.changes());
               return in;
             }));
@@ -165,6 +190,10 @@ final class ChangeEndpoints {
             }));
   }
 
+  private static TopicDeletion planDeletion(Caller caller, String topic) {
+    return TopicDeletion.plan(caller.admin(), caller.reports(), topic);
+  }
+
   private static CreatedTopic create(Caller caller, NewTopic in) {
     Topics.Created topic =
         Topics.create(
@@ -174,8 +203,9 @@ final class ChangeEndpoints {
                 in.replicas(),
                 in.settings())
             .await(in.topic());
-    List<String> warnings = SettingWarnings.of(in.settings(), topic.replicas());
-    return new CreatedTopic(in.topic(), topic.id(), topic.partitions(), topic.replicas(), warnings);
+    // If the number of replicas is not known, nothing is said about min.insync.replicas.
+    int replicas = topic.replicas().orElse(Integer.MAX_VALUE);
+    return new CreatedTopic(topic, SettingWarnings.of(in.settings(), replicas));
   }
 
   private static OffsetsChange previewReset(Caller caller, WantedOffsets in) {

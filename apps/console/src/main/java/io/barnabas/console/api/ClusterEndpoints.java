@@ -1,5 +1,6 @@
 package io.barnabas.console.api;
 
+import io.barnabas.admin.balance.BalancerControl;
 import io.barnabas.admin.cluster.ClusterOverview;
 import io.barnabas.admin.cluster.ClusterSamples;
 import io.barnabas.admin.config.ResourceSettings;
@@ -18,6 +19,8 @@ final class ClusterEndpoints {
   private record NodeInput(int node) {}
 
   private record NodeSettings(List<ResourceSettings.Setting> settings) {}
+
+  private record BalancerState(boolean isPaused) {}
 
   private ClusterEndpoints() {}
 
@@ -45,6 +48,20 @@ final class ClusterEndpoints {
             SamplesInput.class,
             ClusterSamples.class,
             (caller, input) -> ClusterSamples.read(caller.reports(), input.afterMs().orElse(0))),
+        Endpoint.post(
+            "/cluster/balancer/pause",
+            "Pauses the balancer, so that it starts no new moves. Running moves continue.",
+            Endpoint.NoInput.class,
+            BalancerState.class,
+            (caller, _) ->
+                new BalancerState(new BalancerControl(caller.reports()).pause().isPaused())),
+        Endpoint.post(
+            "/cluster/balancer/resume",
+            "Lets a paused balancer start moves again.",
+            Endpoint.NoInput.class,
+            BalancerState.class,
+            (caller, _) ->
+                new BalancerState(new BalancerControl(caller.reports()).resume().isPaused())),
         Endpoint.state(
             "/cluster/mirrors",
             "The mirrors with their topics, their lag, and what they leave out.",

@@ -45,7 +45,8 @@ final class GroupChangeEndpoints {
             (caller, in) -> planDeletion(caller, in.group())),
         Endpoint.delete(
             "/group",
-            "Deletes a group without members, if it still has this state.",
+            "Deletes a group without members, if it loses no more than the preview with this"
+                + " state.",
             DeletedGroup.class,
             DeletedGroup.class,
             GroupChangeEndpoints::delete),

@@ -1,6 +1,7 @@
 package io.barnabas.console.api;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.changes.AccessEffects;
 import io.barnabas.admin.config.QuotaEffect;
 import io.barnabas.admin.config.Quotas;
 import io.barnabas.console.endpoint.Caller;
@@ -51,7 +52,11 @@ final class QuotaEndpoints {
 
   record QuotaList(List<EntityQuotas> entities, int total) {}
 
-  record QuotaChange(List<EntityPart> entity, Map<String, String> set, List<String> remove) {
+  record QuotaChange(
+      List<EntityPart> entity,
+      Map<String, String> set,
+      List<String> remove,
+      Optional<String> state) {
     ClientQuotaAlteration alteration() {
       Map<String, @Nullable String> parts = new HashMap<>();
       entity.forEach(part -> parts.put(part.type(), part.name().orElse(null)));
@@ -64,6 +69,8 @@ final class QuotaEndpoints {
       return Quotas.alteration(new ClientQuotaEntity(parts), set, remove);
     }
   }
+
+  record ShownQuotaEffect(@Json.Inline QuotaEffect preview, String state) {}
 
   record ChangedQuotas(List<String> changed) {}
 
@@ -79,24 +86,34 @@ final class QuotaEndpoints {
             "/quotas/effect",
             "Validates a change of quotas, and lists the clients whose limits it would change.",
             QuotaChange.class,
-            QuotaEffect.class,
-            (caller, input) ->
-                QuotaEffect.of(
-                    caller.admin(), input.alteration(), ClientEndpoints.busiestClients(caller))),
+            ShownQuotaEffect.class,
+            (caller, input) -> {
+              QuotaEffect preview = preview(caller, input);
+              return new ShownQuotaEffect(preview, AccessEffects.of(preview).state());
+            }),
         Endpoint.put(
             "/quotas",
             "Sets and removes quotas of one entity, all or nothing. A part without a name is the"
                 + " default. Byte rates may have a unit, as in 10MiB.",
             QuotaChange.class,
             ChangedQuotas.class,
-            (caller, input) ->
-                new ChangedQuotas(Quotas.alter(caller.admin(), input.alteration()).changed())));
+            QuotaEndpoints::change));
+  }
+
+  private static QuotaEffect preview(Caller caller, QuotaChange input) {
+    return QuotaEffect.of(
+        caller.admin(), input.alteration(), ClientEndpoints.busiestClients(caller));
+  }
+
+  private static ChangedQuotas change(Caller caller, QuotaChange input) {
+    input.state().ifPresent(it -> AccessEffects.of(preview(caller, input)).requireCoveredBy(it));
+    return new ChangedQuotas(Quotas.alter(caller.admin(), input.alteration()).changed());
   }
 
   private static QuotaList list(Caller caller, QuotaSearch input) {
     List<EntityQuotas> all =
         Quotas.list(caller.admin()).stream()
-            .filter(each -> Quotas.text(each.entity()).contains(input.search().orElse("")))
+            .filter(each -> ListFilter.matches(input.search(), Quotas.text(each.entity())))
             .map(EntityQuotas::of)
             .toList();
     return new QuotaList(Json.prefixThatFits(all, Query.MAX_REPORT_BYTES), all.size());

@@ -1,6 +1,7 @@
 package io.barnabas.console.api;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.changes.AccessEffects;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.security.ProtectedUsers;
 import io.barnabas.admin.security.UserEffect;
@@ -22,14 +23,16 @@ final class UserEndpoints {
 
   record UserName(String user) {}
 
-  record NewPassword(String user, String password, boolean force) {
+  record ShownUserEffect(@Json.Inline UserEffect preview, String state) {}
+
+  record NewPassword(String user, String password, boolean force, Optional<String> state) {
     @Override
     public String toString() {
       return "a new password for " + user;
     }
   }
 
-  record UserDeletion(String user, boolean force) {}
+  record UserDeletion(String user, boolean force, Optional<String> state) {}
 
   static List<Endpoint<?, ?>> all() {
     return List.of(
@@ -43,13 +46,11 @@ final class UserEndpoints {
             "/users/effect",
             "What deleting a user or replacing its password would affect.",
             UserName.class,
-            UserEffect.class,
-            (caller, input) ->
-                UserEffect.of(
-                    caller.admin(),
-                    readProtectedUsers(caller),
-                    ClientEndpoints.busiestClients(caller),
-                    input.user())),
+            ShownUserEffect.class,
+            (caller, input) -> {
+              UserEffect preview = preview(caller, input.user());
+              return new ShownUserEffect(preview, AccessEffects.of(preview).state());
+            }),
         Endpoint.put(
             "/users",
             "Creates a user, or replaces its password. That of the nodes' own user needs force.",
@@ -68,12 +69,22 @@ final class UserEndpoints {
   private static UserList list(Caller caller, UserSearch input) {
     List<Users.User> users =
         Users.list(caller.admin()).stream()
-            .filter(each -> each.user().contains(input.search().orElse("")))
+            .filter(each -> ListFilter.matches(input.search(), each.user()))
             .toList();
     return new UserList(Json.prefixThatFits(users, Query.MAX_REPORT_BYTES), users.size());
   }
 
+  private static UserEffect preview(Caller caller, String user) {
+    return UserEffect.of(
+        caller.admin(), readProtectedUsers(caller), ClientEndpoints.busiestClients(caller), user);
+  }
+
+  private static void requireAsShown(Caller caller, String user, Optional<String> state) {
+    state.ifPresent(shown -> AccessEffects.of(preview(caller, user)).requireCoveredBy(shown));
+  }
+
   private static UserName setPassword(Caller caller, NewPassword input) {
+    requireAsShown(caller, input.user(), input.state());
     if (!input.force()) {
       refuseIfRisky(readProtectedUsers(caller).passwordRisk(input.user()));
     }
@@ -82,6 +93,7 @@ final class UserEndpoints {
   }
 
   private static Users.Deleted delete(Caller caller, UserDeletion input) {
+    requireAsShown(caller, input.user(), input.state());
     if (!input.force()) {
       refuseIfRisky(readProtectedUsers(caller).deletionRisk(input.user()));
     }
