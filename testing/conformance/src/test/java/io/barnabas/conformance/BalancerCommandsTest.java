@@ -155,6 +155,15 @@ class BalancerCommandsTest {
       browser.awaitText("[aria-label=Balancer]", "Moves running 1");
       browser.awaitText("[aria-label=Balancer] tbody tr", "another replication factor");
       browser.awaitText("[aria-label=Nodes] tbody tr", "Maintenance");
+      browser.click("Pause balancer");
+      browser.click("Pause");
+      browser.awaitText("[aria-label=Balancer]", "The balancer is paused.");
+      browser.awaitText("[aria-label=Balancer]", "barnabas cluster balance resume");
+      browser.script("document.querySelector('[aria-label=Balancer]').scrollIntoView(); return 1");
+      browser.fits("balancer");
+      browser.click("Resume balancer");
+      browser.click("Resume");
+      browser.awaitText("[aria-label=Balancer]", "Pause balancer");
       assertThat(browser.errors()).isEmpty();
     }
   }

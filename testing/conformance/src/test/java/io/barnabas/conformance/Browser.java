@@ -218,6 +218,33 @@ final class Browser implements AutoCloseable {
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
   }
 
+  /**
+   * Checks that the page and its dialog fit the widths of a laptop and of a phone. With {@code
+   * -Dscreenshots=DIRECTORY} it also saves a picture at each width.
+   */
+  void fits(String picture) throws Exception {
+    String directory = System.getProperty("screenshots");
+    String isInView =
+        """
+        const dialog = document.querySelector('dialog');
+        const box = (dialog ?? document.body).getBoundingClientRect();
+        return box.left >= 0 && box.right <= innerWidth
+          && document.documentElement.scrollWidth <= innerWidth
+          && (!dialog || (box.bottom <= innerHeight && dialog.scrollWidth <= dialog.clientWidth));
+        """;
+    try {
+      for (int width : List.of(1280, 390)) {
+        resize(width, 800);
+        if (directory != null) {
+          screenshot(Path.of(directory, "%s-%s.png".formatted(picture, width)));
+        }
+        await("it fits into " + width, () -> script(isInView).equals(true));
+      }
+    } finally {
+      resize(1280, 800);
+    }
+  }
+
   /** Sets the theme of the system, light or dark. */
   void prefer(String theme) {
     driver.executeCdpCommand(

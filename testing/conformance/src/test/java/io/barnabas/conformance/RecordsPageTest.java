@@ -182,7 +182,9 @@ class RecordsPageTest {
         "URL.createObjectURL = (blob) => (blob.text().then((it) => (document.title = it)), '');"
             + " HTMLAnchorElement.prototype.click = () => {}; return 1");
     browser.click("Export");
+    browser.click("Save file");
     browser.awaitText("title", "\"key\":\"greeting\",\"value\":\"hello\"");
+    browser.click("Done");
 
     browser.click("Settings");
     browser.click("Edit retention.ms");

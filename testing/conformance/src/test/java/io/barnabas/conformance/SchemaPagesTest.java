@@ -78,6 +78,8 @@ class SchemaPagesTest {
     shoot(browser, "subject");
     browser.click("Try a new version");
     browser.fill("Schema", ORDER.formatted("", ",{\"name\":\"email\",\"type\":\"string\"}"));
+    browser.click("Versions");
+    browser.click("Try a new version");
     browser.click("Check");
     browser.awaitText(".notice", "Order.email");
     browser.awaitText("del", "\"name\": \"note\"");

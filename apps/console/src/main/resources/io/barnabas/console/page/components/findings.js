@@ -2,6 +2,7 @@ import { html, useEffect, useRef, useState } from '../vendor/preact.js';
 import { useApi } from '../core/api.js';
 import { href } from '../core/router.js';
 import { Icon } from './icon.js';
+import { Name } from './name.js';
 import { Loaded } from './loaded.js';
 import { Ago, Badge, Code, Status } from './text.js';
 
@@ -119,7 +120,7 @@ function Step({ step: { text, command, explains = [] } }) {
   if (!page)
     return html`<p>${text}</p>
       ${command && html`<${Code} text=${command} />`}`;
-  return html`<p>${text} <a href=${href(page)}>Open the ${kind} <bdi>${names.join('-')}</bdi></a></p>`;
+  return html`<p>${text} <a href=${href(page)}>Open the ${kind} <${Name} text=${names.join('-')} /></a></p>`;
 }
 
 function Finding({ finding: { severity, what, sinceMs, why, details, steps }, open }) {

@@ -1,5 +1,6 @@
 import { html, useEffect } from '../vendor/preact.js';
 import { Icon } from './icon.js';
+import { Name } from './name.js';
 
 /** Renders a page with its heading. `crumbs` are the breadcrumb links to its parent pages, as {label, href}. */
 export function Page({ title, crumbs = [], badges, note, actions, children }) {
@@ -12,10 +13,10 @@ export function Page({ title, crumbs = [], badges, note, actions, children }) {
         ${
           crumbs.length > 0 &&
           html`<nav class="crumbs" aria-label="Breadcrumb">
-            ${crumbs.map((crumb) => html`<a href=${crumb.href}><bdi>${crumb.label}</bdi></a>`)}
+            ${crumbs.map((crumb) => html`<a href=${crumb.href}><${Name} text=${crumb.label} /></a>`)}
           </nav>`
         }
-        <h1><bdi>${title}</bdi></h1>
+        <h1><${Name} text=${title} /></h1>
         ${badges}
       </div>
       <div class="actions">${actions}</div>
@@ -83,6 +84,8 @@ export function Notice({ tone = 'info', children }) {
     <div>${children}</div>
   </div>`;
 }
+
+export const Warnings = ({ texts }) => texts.map((text) => html`<${Notice} key=${text} tone="warn">${text}<//>`);
 
 export function Empty({ title, icon, children }) {
   return html`<div class="empty">

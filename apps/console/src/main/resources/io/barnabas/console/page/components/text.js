@@ -4,6 +4,7 @@ import { format } from '../core/format.js';
 import { href } from '../core/router.js';
 import { clock } from '../core/store.js';
 import { Icon } from './icon.js';
+import { Name } from './name.js';
 import { toast } from './toast.js';
 
 /** Renders a coloured badge. `tone` is ok, warn, bad or info; without a tone the badge is a plain label. */
@@ -54,9 +55,8 @@ export function Meter({ value, tone, label }) {
   /></span>`;
 }
 
-// A name may hold characters that reverse the text around it; bdi keeps their effect inside.
 const link = (segments, text) =>
-  html`<a class="name" href=${href(segments)}><bdi>${text === '' ? '(empty)' : text}</bdi></a>`;
+  html`<a class="name" href=${href(segments)}><${Name} text=${text === '' ? '(empty)' : text} /></a>`;
 
 export const TopicLink = ({ topic }) => link(['topics', topic], topic);
 export const GroupLink = ({ group }) => link(['groups', group], group);

@@ -66,9 +66,11 @@ export const send = (method, path, options = {}) => exchange(method, path, optio
 
 export const get = (path, params, signal) => send('GET', path, { params, signal });
 
-/** Saves a response as a file, byte for byte. */
-export async function download(path, params, fileName) {
-  const url = URL.createObjectURL(await exchange('GET', path, { params, timeoutMs: 0 }, (response) => response.blob()));
+/** Reads a response of any length as a Blob, byte for byte. */
+export const getFile = (path, params, signal) => exchange('GET', path, { params, signal, timeoutMs: 0 }, (response) => response.blob());
+
+export function saveFile(blob, fileName) {
+  const url = URL.createObjectURL(blob);
   Object.assign(document.createElement('a'), { href: url, download: fileName }).click();
   URL.revokeObjectURL(url);
 }

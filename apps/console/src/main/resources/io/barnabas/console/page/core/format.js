@@ -20,6 +20,9 @@ const pad = (value, width = 2) => String(value).padStart(width, '0');
 /** A whole number of the API as a BigInt; null stays null. */
 export const big = (value) => (value === null || value === undefined ? null : BigInt(value));
 
+/** Removes the separators from a number that is written as `format.number` writes it. Other text stays as it is. */
+export const ungrouped = (text) => (/^-?[1-9]\d{0,2}(,\d{3})+$/.test(text) ? text.replaceAll(',', '') : text);
+
 function threeDigits(value) {
   const size = Math.abs(value);
   return String(Number(value.toFixed(size >= 100 ? 0 : size >= 10 ? 1 : 2)));

@@ -1,4 +1,5 @@
 import { Component, html, useEffect, useLayoutEffect, useRef } from '../vendor/preact.js';
+import { Dialogs } from '../components/dialog.js';
 import { Empty, Notice, Page } from '../components/layout.js';
 import { Ago } from '../components/text.js';
 import { Toasts } from '../components/toast.js';
@@ -18,9 +19,18 @@ export function App() {
   useEffect(() => {
     if (demands > 0) reload();
   }, [demands]);
+  // The user whose session this page has used, unless that user has signed out.
+  const lastUser = useRef(null);
+  useEffect(() => {
+    if (session?.user) lastUser.current = session.user;
+  }, [session?.user]);
+  function onSignedOut() {
+    lastUser.current = null;
+    reload();
+  }
   if (!session) return error ? html`<${Gate}><${Notice} tone="bad">${error.message}<//><//>` : null;
   if (session.signInRequired && session.user === null && session.methods.length > 0) {
-    return html`<${SignIn} session=${session} onSignedIn=${reload} />`;
+    return html`<${SignIn} session=${session} lastUser=${lastUser.current} onSignedIn=${reload} />`;
   }
   if (!session.allowed.state) return html`<${Gate}><${Notice} tone="warn">${session.refusal}<//><//>`;
   const banner =
@@ -31,7 +41,7 @@ export function App() {
       <//>
     </div>`;
   return html`<${SessionContext.Provider} value=${session}>
-    <${Shell} key=${session.user} user=${session.user} banner=${banner} onSignedOut=${reload} />
+    <${Shell} key=${session.user} user=${session.user} banner=${banner} onSignedOut=${onSignedOut} />
   <//>`;
 }
 
@@ -65,6 +75,7 @@ function Shell({ user, banner, onSignedOut }) {
     <a class="skip" href="#/" onClick=${skip}>Skip to the content</a>
     <${Sidebar} onSignedOut=${onSignedOut} />
     <main ref=${main} tabindex="-1">${banner}<${Route} key=${path} segments=${segments} /></main>
+    <${Dialogs} />
     <${Toasts} />
   </div>`;
 }

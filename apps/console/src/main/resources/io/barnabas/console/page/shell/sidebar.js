@@ -1,6 +1,7 @@
 import { html } from '../vendor/preact.js';
 import { Button, useAction } from '../components/controls.js';
 import { Icon } from '../components/icon.js';
+import { Name } from '../components/name.js';
 import { Status } from '../components/text.js';
 import { send } from '../core/api.js';
 import { format } from '../core/format.js';
@@ -36,7 +37,7 @@ export function Sidebar({ onSignedOut }) {
         ${
           user !== null &&
           html`<div>
-            <${Status} icon="user"><bdi>${user}</bdi><//>
+            <${Status} icon="user"><${Name} text=${user} /><//>
             <${Button} kind="quiet" onClick=${signOut.run}>Sign out<//>
           </div>`
         }

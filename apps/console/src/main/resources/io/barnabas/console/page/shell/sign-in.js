@@ -1,6 +1,7 @@
 import { html, useEffect, useRef, useState } from '../vendor/preact.js';
 import { Button, Segments, TextField, useAction } from '../components/controls.js';
 import { Notice } from '../components/layout.js';
+import { Name } from '../components/name.js';
 import { send } from '../core/api.js';
 import { format } from '../core/format.js';
 import { Brand } from './sidebar.js';
@@ -8,7 +9,7 @@ import { Brand } from './sidebar.js';
 /** The layout for screens that replace the whole console, such as the sign-in form. */
 export const Gate = ({ children }) => html`<main class="gate"><${Brand} />${children}</main>`;
 
-export function SignIn({ session: { methods, refusal }, onSignedIn }) {
+export function SignIn({ session: { methods, refusal }, lastUser, onSignedIn }) {
   const [method, setMethod] = useState(methods[0]);
   const [user, setUser] = useState('');
   const [secret, setSecret] = useState('');
@@ -31,6 +32,13 @@ export function SignIn({ session: { methods, refusal }, onSignedIn }) {
         <h1>Sign in</h1>
         <p class="muted">Use the credentials of a Kafka client of this cluster. Its ACLs apply here, too.</p>
       </div>
+      ${
+        lastUser &&
+        html`<${Notice} tone="warn">
+          The session of <${Name} text=${lastUser} /> has ended. That happens when the user's password is changed or
+          deleted, when its token or the session expires, and when the node restarts.
+        <//>`
+      }
       ${
         methods.length > 1 &&
         html`<div>

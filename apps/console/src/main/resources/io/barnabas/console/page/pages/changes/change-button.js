@@ -1,8 +1,6 @@
-import { Button, html, useOffers, useState } from '../../kit.js';
+import { Button, html, openDialog, useOffers } from '../../kit.js';
 
 /** A button that opens a dialog, which gets `onClose`. It is absent without the operation that it `needs`. */
 export function ChangeButton({ dialog, needs, children, ...rest }) {
-  const [isOpen, setOpen] = useState(false);
-  const isOffered = useOffers(needs);
-  return html`${isOffered && html`<${Button} onClick=${() => setOpen(true)} ...${rest}>${children}<//>`}${isOpen && dialog(() => setOpen(false))}`;
+  return useOffers(needs) && html`<${Button} onClick=${() => openDialog(dialog)} ...${rest}>${children}<//>`;
 }

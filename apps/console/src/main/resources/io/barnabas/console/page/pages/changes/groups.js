@@ -1,5 +1,5 @@
 // Deletes a group, and redrives a queue.
-import { ActionDialog, CheckField, Facts, Notice, Table, TextField, TopicLink, big, format, get, href, html, navigate, send, toast, useEffect, useRef, useState } from '../../kit.js';
+import { ActionDialog, CheckField, Facts, Notice, Table, TextField, TopicLink, Warnings, big, format, get, href, html, send, toast, useEffect, useRef, useState } from '../../kit.js';
 import { ChangeButton } from './change-button.js';
 
 const SHOWN_TOPICS = 20;
@@ -12,7 +12,6 @@ function DeleteDialog({ group, onClose }) {
   async function remove({ state }) {
     await send('DELETE', 'group', { params: { group, state } });
     toast(`Deleted ${group}.`);
-    navigate(href(['groups']));
   }
   return html`<${ActionDialog}
     title="Delete ${group}"
@@ -21,11 +20,12 @@ function DeleteDialog({ group, onClose }) {
     preview=${() => get('group/deletion', { group })}
     effect=${(plan) => html`<${Loss} plan=${plan} />`}
     run=${remove}
+    next=${() => href(['groups'])}
     onClose=${onClose}
   />`;
 }
 
-function Loss({ plan: { share, topics, partitions, lag, pendingDeadLetters } }) {
+function Loss({ plan: { share, topics, partitions, lag, pendingDeadLetters, warnings } }) {
   const more = topics.length - SHOWN_TOPICS;
   const links = html`<span class="inline">
     ${topics.slice(0, SHOWN_TOPICS).map((topic) => html`<${TopicLink} key=${topic} topic=${topic} />`)}${more > 0 && `and ${format.number(more)} more`}
@@ -36,7 +36,8 @@ function Loss({ plan: { share, topics, partitions, lag, pendingDeadLetters } }) 
     [share ? 'Unfinished records' : 'Lag', format.number(lag)],
     pendingDeadLetters !== '0' && ['Dead letters that are dropped', format.number(pendingDeadLetters)],
   ];
-  return html`<${Notice} tone="warn">
+  return html`<${Warnings} texts=${warnings} />
+    <${Notice} tone="warn">
       Its offsets will be deleted, and this cannot be undone. New members begin where ${share ? 'share.auto.offset.reset' : 'auto.offset.reset'} says, so they may skip or repeat records.
     <//>
     <${Facts} items=${facts} />`;
@@ -54,14 +55,15 @@ function RedriveDialog({ group, onClose }) {
   const [trustedText, setTrustedText] = useState('');
   const trusted = trustedText.split(/[\s,]+/).filter(Boolean);
   const [progress, setProgress] = useState(null);
-  const isOpen = useRef(true);
-  useEffect(() => () => (isOpen.current = false), []);
+  const isStopped = useRef(false);
+  useEffect(() => () => (isStopped.current = true), []);
   async function redrive({ topicId, ranges }) {
     let [left, sent, skipped] = [ranges, 0n, 0n];
     const stops = [];
+    isStopped.current = false;
     const summary = () => `Sent ${format.count(sent, 'record')} back${skipped > 0n ? `, and skipped ${format.number(skipped)}` : ''}.`;
     try {
-      while (left.length > 0 && isOpen.current) {
+      while (left.length > 0 && !isStopped.current) {
         setProgress(sent);
         const step = await send('POST', 'redrives', { body: { group, compacted, trusted, topicId, ranges: left } });
         [left, sent, skipped] = [step.ranges, sent + big(step.redrive.records), skipped + big(step.redrive.skipped)];
@@ -71,11 +73,12 @@ function RedriveDialog({ group, onClose }) {
       stops.push(error.message);
     }
     setProgress(null);
-    if (stops.length > 0 && isOpen.current) throw new Error([sent > 0n && summary(), ...stops].filter(Boolean).join(' '));
-    toast([summary(), ...stops].join(' '));
+    if (left.length > 0 && isStopped.current) stops.push('The redrive was stopped. The next one continues from there.');
+    if (stops.length > 0) throw new Error([sent > 0n && summary(), ...stops].filter(Boolean).join(' '));
+    toast(summary());
   }
   const effect = (plan) => html`<${Letters} plan=${plan} />
-    ${progress !== null && html`<p>Sending: ${format.number(progress)} so far. Closing this dialog stops it within seconds.</p>`}`;
+    ${progress !== null && html`<p>Sending: ${format.number(progress)} so far. Stop ends it within seconds.</p>`}`;
   return html`<${ActionDialog}
     title="Redrive the dead letters of ${group}"
     confirm="Send back"
@@ -84,6 +87,7 @@ function RedriveDialog({ group, onClose }) {
     effect=${effect}
     isEmpty=${(plan) => plan.ranges.length === 0}
     run=${redrive}
+    onStop=${() => (isStopped.current = true)}
     onClose=${onClose}
   >
     <p class="muted">Appends each dead letter that no earlier redrive has passed to its source partition again. It deletes nothing.</p>

@@ -1,5 +1,5 @@
 // Resets the offsets of a group.
-import { ActionDialog, FormRow, Notice, SelectField, Table, TextField, big, format, html, send, toast, useState } from '../../kit.js';
+import { ActionDialog, FormRow, Notice, SelectField, Table, TextField, big, format, html, send, toast, ungrouped, useState } from '../../kit.js';
 import { ChangeButton } from './change-button.js';
 
 const TARGETS = [['beginning', 'The beginning'], ['end', 'The end'], ['time', 'A time'], ['offset', 'An offset'], ['shift', 'A shift']];
@@ -7,7 +7,7 @@ const TARGETS = [['beginning', 'The beginning'], ['end', 'The end'], ['time', 'A
 /** For each kind of reset target: its input field, and the conversion of its text to the request's keys. */
 const AMOUNTS = {
   time: { field: { label: 'Time', hint: `In ${format.zone}.`, type: 'datetime-local', step: 1 }, keys: (text) => ({ to: new Date(text).toJSON() }) },
-  offset: { field: { label: 'Offset', pattern: '\\d+', inputmode: 'numeric' }, keys: (text) => ({ to: text }) },
+  offset: { field: { label: 'Offset', pattern: '\\d+|[1-9]\\d{0,2}(,\\d{3})+', inputmode: 'numeric' }, keys: (text) => ({ to: ungrouped(text) }) },
   shift: { field: { label: 'Offsets to add', pattern: '-?\\d+', placeholder: '-100 repeats 100' }, keys: (text) => ({ shiftBy: text }) },
 };
 

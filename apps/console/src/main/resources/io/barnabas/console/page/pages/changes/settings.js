@@ -1,6 +1,6 @@
 // The tab "Settings" of a topic.
 import {
-  ActionDialog, Badge, CheckField, Facts, Filter, Loaded, Notice, Table, TextField, Toolbar,
+  ActionDialog, Badge, CheckField, Facts, Filter, Loaded, Table, TextField, Toolbar, Warnings,
   format, html, matches, send, toast, useApi, useQuery, useState,
 } from '../../kit.js';
 import { ChangeButton } from './change-button.js';
@@ -54,13 +54,13 @@ function EditDialog({ topic, row, onClose, onDone }) {
     setRisky(plan.losses.length + plan.warnings.length > 0);
     return plan;
   }
-  async function apply({ id, changes }) {
-    await send('POST', pathOf(topic), { body: { id, changes } });
+  async function apply({ id, changes, state }) {
+    await send('POST', pathOf(topic), { body: { id, changes, state } });
     toast(`Changed ${setting} of ${topic}.`);
   }
   const effect = ({ changes: [change], losses, warnings }) => html`
     <${Facts} items=${[['Now', html`<${Value} setting=${setting} value=${change.before} />`], ['Then', html`<${Value} setting=${setting} value=${change.after} />`]]} />
-    ${[...losses, ...warnings].map((text) => html`<${Notice} key=${text} tone="warn">${text}<//>`)}
+    <${Warnings} texts=${[...losses, ...warnings]} />
     ${losses.length === 0 && RETENTION_SETTINGS.includes(setting) && html`<p class="muted">The topic keeps at least the records that it keeps now.</p>`}`;
   return html`<${ActionDialog} title="Change ${setting}" confirm="Apply" danger=${isRisky} preview=${preview} effect=${effect} run=${apply} onClose=${onClose} onDone=${onDone}>
     <p class="muted">${row.description}</p>

@@ -1,5 +1,5 @@
 // Creates, grows and deletes topics.
-import { ActionDialog, Facts, FormRow, GroupLink, Notice, TextArea, TextField, format, get, href, html, navigate, send, toast, useState } from '../../kit.js';
+import { ActionDialog, Facts, FormRow, GroupLink, Notice, TextArea, TextField, Warnings, format, get, href, html, send, toast, useApi, useState } from '../../kit.js';
 import { ChangeButton } from './change-button.js';
 
 const pathOf = (topic) => `topics/${encodeURIComponent(topic)}`;
@@ -30,11 +30,25 @@ function CreateDialog({ onClose }) {
     const body = { topic: form.topic.trim(), partitions: numberOf(form.partitions), replicas: numberOf(form.replicas), settings: parseSettings(form.settings) };
     return send('POST', 'topics', { body });
   }
-  function show({ topic, partitions, replicas, warnings }) {
-    toast([`Created ${topic}: ${format.count(partitions, 'partition')}, ${format.count(replicas, 'replica')}.`, ...warnings].join(' '));
-    navigate(href(['topics', topic]));
+  function summary({ topic, partitions, replicas }) {
+    const numbers = [partitions && format.count(partitions, 'partition'), replicas && format.count(replicas, 'replica')].filter(Boolean).join(', ');
+    return `Created ${topic}${numbers && `: ${numbers}`}.`;
   }
-  return html`<${ActionDialog} title="Create a topic" confirm="Create" disabled=${!form.topic.trim()} run=${create} onDone=${show} onClose=${onClose}>
+  const outcome = (created) =>
+    created.warnings.length > 0 &&
+    html`<${Notice} tone="ok">${summary(created)}<//>
+      <${Warnings} texts=${created.warnings} />
+      <p class="muted">You can correct a setting in the topic's tab Settings.</p>`;
+  return html`<${ActionDialog}
+    title="Create a topic"
+    confirm="Create"
+    disabled=${!form.topic.trim()}
+    run=${create}
+    onDone=${(created) => created.warnings.length === 0 && toast(summary(created))}
+    outcome=${outcome}
+    next=${({ topic }) => href(['topics', topic])}
+    onClose=${onClose}
+  >
     <${TextField} label="Name" hint="Letters, digits, dots, hyphens and underscores." ...${field('topic')} />
     <${FormRow}>
       <${TextField} label="Partitions" type="number" min="1" placeholder="The cluster's default" ...${field('partitions')} />
@@ -46,21 +60,21 @@ function CreateDialog({ onClose }) {
 
 function GrowDialog({ topic, onClose }) {
   const [total, setTotal] = useState('');
+  const now = useApi(pathOf(topic), { limit: 1 }).data?.topic?.partitions.total;
   async function grow() {
     const { partitions } = await send('POST', `${pathOf(topic)}/partitions`, { body: { partitions: Number(total) } });
     toast(`${topic} has ${format.count(partitions, 'partition')} now.`);
   }
   return html`<${ActionDialog} title="Add partitions to ${topic}" confirm="Add partitions" disabled=${!total} run=${grow} onClose=${onClose}>
-    <${TextField} label="New total of partitions" type="number" min="2" value=${total} onChange=${setTotal} />
+    <${TextField} label="New total of partitions" hint=${now && `The topic has ${format.count(now, 'partition')} now.`} type="number" min=${Number(now ?? 1) + 1} value=${total} onChange=${setTotal} />
     <${Notice} tone="warn">Records with keys may then go to other partitions than before. Partitions cannot be removed again.<//>
   <//>`;
 }
 
 function DeleteDialog({ topic, onClose }) {
-  async function remove({ id }) {
-    await send('DELETE', pathOf(topic), { params: { id } });
+  async function remove({ id, state }) {
+    await send('DELETE', pathOf(topic), { params: { id, state } });
     toast(`Deleted ${topic}.`);
-    navigate(href(['topics']));
   }
   return html`<${ActionDialog}
     title="Delete ${topic}"
@@ -70,6 +84,7 @@ function DeleteDialog({ topic, onClose }) {
     preview=${() => get(`${pathOf(topic)}/deletion`)}
     effect=${(plan) => html`<${Loss} plan=${plan} />`}
     run=${remove}
+    next=${() => href(['topics'])}
     onClose=${onClose}
   />`;
 }
@@ -86,7 +101,9 @@ function Loss({ plan }) {
     ['Groups that read it', plan.groupCount > 0 ? groups : 'none that you may see'],
   ];
   return html`<${Notice} tone="warn">All its records and the groups' offsets for it will be deleted. This cannot be undone.<//>
+    <${Warnings} texts=${plan.warnings} />
     <${Facts} items=${facts} />
+    ${plan.recentOffsets !== '0' && html`<p>Producers are writing to it: up to ${format.count(plan.recentOffsets, 'record')} in the last minute. Later ones are deleted too.</p>`}
     ${plan.unknownPartitions > 0 && html`<p>The counts leave out ${format.count(plan.unknownPartitions, 'partition')} without a leader.</p>`}
     ${plan.mayHaveMoreGroups && html`<p>A coordinator did not respond, so more groups may read it.</p>`}`;
 }

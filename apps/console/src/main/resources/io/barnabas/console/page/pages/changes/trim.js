@@ -1,5 +1,5 @@
 // Deletes the oldest records of a topic, or all of them.
-import { ActionDialog, FormRow, Notice, SelectField, Table, TextField, big, format, html, send, toast, useState } from '../../kit.js';
+import { ActionDialog, FormRow, Notice, SelectField, Table, TextField, big, format, html, send, toast, ungrouped, useState } from '../../kit.js';
 import { ChangeButton } from './change-button.js';
 
 const TARGETS = [['end', 'All records'], ['time', 'Before a time'], ['offset', 'Before an offset']];
@@ -7,7 +7,7 @@ const TARGETS = [['end', 'All records'], ['time', 'Before a time'], ['offset', '
 /** For each kind of trim target: its input field, and the conversion of its text to a log position. */
 const AMOUNTS = {
   time: { field: { label: 'Time', hint: `In ${format.zone}.`, type: 'datetime-local', step: 1 }, before: (text) => new Date(text).toJSON() },
-  offset: { field: { label: 'Offset', pattern: '\\d+', inputmode: 'numeric' }, before: (text) => text },
+  offset: { field: { label: 'Offset', pattern: '\\d+|[1-9]\\d{0,2}(,\\d{3})+', inputmode: 'numeric' }, before: ungrouped },
 };
 
 const counted = (key, title, count = (row) => row[key]) => ({ key, title, numeric: true, cell: (row) => format.number(count(row)) });
@@ -29,8 +29,8 @@ function TrimDialog({ topic, onClose }) {
   const path = `topics/${encodeURIComponent(topic)}/trim`;
   const preview = () => send('POST', `${path}/preview`, { body: { before: amount ? amount.before(text) : target, partitions: partitions.match(/[^\s,]+/g) ?? [] } });
   async function trim(plan) {
-    await send('POST', path, { body: { id: plan.id, partitions: plan.partitions } });
-    toast(`Deleted up to ${format.count(plan.offsets, 'record')} of ${topic}.`);
+    const { offsets } = await send('POST', path, { body: { id: plan.id, partitions: plan.partitions } });
+    toast(offsets === '0' ? 'The records had already been deleted.' : `Deleted up to ${format.count(offsets, 'record')} of ${topic}.`);
   }
   return html`<${ActionDialog}
     title="Delete records of ${topic}"

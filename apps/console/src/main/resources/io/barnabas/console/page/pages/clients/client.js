@@ -2,6 +2,7 @@ import {
   Ago,
   Explanation,
   Loaded,
+  Name,
   NodeLink,
   Page,
   Section,
@@ -102,7 +103,7 @@ function resourceOf({ resource }) {
   if (!resource) return '–';
   return resource.type === 'TOPIC'
     ? html`<${TopicLink} topic=${resource.name} />`
-    : html`<bdi class="truncate">${format.words(resource.type)} ${resource.name}</bdi>`;
+    : html`<span class="truncate">${format.words(resource.type)} <${Name} text=${resource.name} /></span>`;
 }
 
 /** The clients with one id, or those at an address if no client has that as its id. */

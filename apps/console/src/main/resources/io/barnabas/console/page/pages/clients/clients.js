@@ -22,7 +22,6 @@ import {
   IDENTITY,
   LIBRARY,
   TopicNames,
-  isOwn,
   keyOf,
   rateOrDash,
 } from './parts.js';
@@ -90,7 +89,7 @@ export function ClientsPage() {
   const [query] = useQuery();
   const list = useApi('clients');
   const isShown = (client) =>
-    (query.own || !isOwn(client)) &&
+    (query.own || !client.own) &&
     matches(query.q, Object.values(client.key), client.software ?? '', topicsOf(client));
   const isFailureShown = ({ failure }) =>
     matches(query.q, failure.host, failure.listener, failure.clientId ?? '');
@@ -157,7 +156,7 @@ export function TopicClients({ topic }) {
   <//>`;
   return html`<${Loaded} from=${list}>
     ${(view) => {
-      const clients = view.clients.filter((client) => query.own || !isOwn(client));
+      const clients = view.clients.filter((client) => query.own || !client.own);
       const denied = clients.filter(
         (client) =>
           !isProducer(client) && !isConsumer(client) && client.refusals.some((each) => each.denial),

@@ -2,6 +2,7 @@
 import {
   Ago,
   ClientLink,
+  Name,
   NodeLink,
   Section,
   Status,
@@ -22,11 +23,6 @@ const FAILURES = {
   TLS_FAILED: 'TLS failed',
 };
 
-/** Returns whether a client is Barnabas's own: a console, or a node or command that uses no topic. */
-export const isOwn = ({ key: { clientId }, produced, fetched }) =>
-  clientId.startsWith('barnabas-console@') ||
-  (/^(barnabas|membership)\b/.test(clientId) && produced.length + fetched.length === 0);
-
 export const keyOf = ({ key }) => JSON.stringify(key);
 export const isRecent = ({ lastMs }) => Date.now() - Number(lastMs) < RECENT_MS;
 export const rateOrDash = (perSecond, write = format.byteRate) =>
@@ -44,7 +40,7 @@ export const IDENTITY = [
     key: 'principal',
     title: 'Principal',
     sort: ({ key }) => key.principal,
-    cell: ({ key }) => html`<bdi class="truncate">${key.principal}</bdi>`,
+    cell: ({ key }) => html`<${Name} class="truncate" text=${key.principal} />`,
   },
   { key: 'host', title: 'Address', sort: ({ key }) => key.host, cell: ({ key }) => key.host },
 ];

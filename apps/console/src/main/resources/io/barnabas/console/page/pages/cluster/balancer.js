@@ -1,4 +1,5 @@
-import { Meter, Notice, Section, Stats, Table, TopicLink, format, html } from '../../kit.js';
+import { ActionDialog, Meter, Notice, Operations, Section, Stats, Table, TopicLink, format, html, send, toast } from '../../kit.js';
+import { ChangeButton } from '../changes/change-button.js';
 
 const COLUMNS = [
   { key: 'topic', title: 'Topic', cell: ({ topic }) => html`<${TopicLink} topic=${topic} />` },
@@ -14,7 +15,7 @@ const COLUMNS = [
 ];
 
 /** The balancer's moves. Shows nothing while it is idle. */
-export function Balancer({ balancer }) {
+export function Balancer({ balancer, onChanged }) {
   if (!balancer) return null;
   const { mode, paused, stall, waiting, timeMs, running, queued, leftBytes, leftMs, moves } = balancer;
   const hold = paused ? 'The balancer is paused.' : stall && `The balancer holds still, because ${stall.text}.`;
@@ -26,7 +27,11 @@ export function Balancer({ balancer }) {
     { label: 'Time left', value: format.duration(leftMs) },
   ];
   const rowKey = ({ topic, partition }) => `${topic}-${partition}`;
-  return html`<${Section} title="Balancer" note="balancer.mode is ${mode}">
+  const dialog = (onClose) => html`<${PauseDialog} paused=${paused} onClose=${onClose} onDone=${onChanged} />`;
+  const button = html`<${Operations}>
+    <${ChangeButton} needs="ALTER" icon=${paused ? 'play' : 'pause'} dialog=${dialog}>${paused ? 'Resume' : 'Pause'} balancer<//>
+  <//>`;
+  return html`<${Section} title="Balancer" note="balancer.mode is ${mode}" actions=${button}>
     ${hold && html`<${Notice} tone="warn">${hold}<//>`}
     ${waiting && html`<p>${waitText(waiting, timeMs)}</p>`}
     ${
@@ -34,6 +39,18 @@ export function Balancer({ balancer }) {
       html`<${Stats} items=${stats} />
         <${Table} id="moves" label="Next moves" rows=${moves} rowKey=${rowKey} columns=${COLUMNS} />`
     }
+    <p class="muted">On the command line: <code>barnabas cluster balance ${paused ? 'resume' : 'pause'}</code></p>
+  <//>`;
+}
+
+function PauseDialog({ paused, ...dialog }) {
+  const verb = paused ? 'Resume' : 'Pause';
+  async function run() {
+    await send('POST', `cluster/balancer/${verb.toLowerCase()}`);
+    toast(paused ? 'The balancer is running again.' : 'The balancer is paused.');
+  }
+  return html`<${ActionDialog} title="${verb} the balancer" confirm=${verb} run=${run} ...${dialog}>
+    <p>${paused ? 'The balancer starts moves again.' : 'The balancer starts no new moves until you resume it. Running moves continue.'}</p>
   <//>`;
 }
 

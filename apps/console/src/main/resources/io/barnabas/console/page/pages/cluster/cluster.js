@@ -43,7 +43,7 @@ export function ClusterPage() {
           <${Section} title="Nodes" note=${html`<${MissingNodes} nodes=${data.missing} inline />`}>
             <${Nodes} cluster=${data} findings=${findings} />
           <//>
-          <${Balancer} balancer=${data.balancer} />
+          <${Balancer} balancer=${data.balancer} onChanged=${cluster.reload} />
           <${Mirrors} />
           <${Tiering} />
           <${LastHour} />

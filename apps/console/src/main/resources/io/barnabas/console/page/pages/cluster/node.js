@@ -19,7 +19,6 @@ import {
   html,
   useApi,
 } from '../../kit.js';
-import { isOwn } from '../clients/parts.js';
 import { Faults } from '../dev/faults.js';
 import { LastHour } from './last-hour.js';
 import { NodeSettings } from './node-settings.js';
@@ -143,7 +142,7 @@ function BusiestClients({ node }) {
         html`<${Table}
           id="clients"
           label="Busiest clients"
-          rows=${data.clients.filter((each) => !isOwn(each)).slice(0, SHOWN_CLIENTS)}
+          rows=${data.clients.filter((each) => !each.own).slice(0, SHOWN_CLIENTS)}
           rowKey=${({ key }) => JSON.stringify(key)}
           columns=${[client, ...TRAFFIC]}
           empty="No application is connected."

@@ -8,6 +8,7 @@ import {
   Icon,
   Loaded,
   MissingNodes,
+  Name,
   NodeLink,
   Page,
   PartitionLink,
@@ -103,7 +104,7 @@ function Transactions({ transactions }) {
   const heldUp = (each) =>
     html`<span>${partitionLink(each)} <span class="muted">${format.count(each.records, 'record')}</span></span>`;
   const columns = [
-    { key: 'transaction', title: 'Transactional id', cell: (row) => html`<bdi>${row.transaction ?? 'Unknown'}</bdi>` },
+    { key: 'transaction', title: 'Transactional id', cell: (row) => html`<${Name} text=${row.transaction ?? 'Unknown'} />` },
     { key: 'state', title: 'State', cell: (row) => html`<${Status} tone="warn">${format.words(row.state)}<//>` },
     numbers('openForMs', 'Open for', format.duration),
     numbers('producer', 'Producer id', String),
@@ -143,7 +144,7 @@ function assignmentOf({ owns }) {
 
 function Members({ members, commits }) {
   const idOf = ({ instance, member }) =>
-    html`<bdi class="truncate mono muted" title=${member}>${instance ?? member}</bdi>`;
+    html`<${Name} class="truncate mono muted" title=${member} text=${instance ?? member} />`;
   const columns = [
     { key: 'client', title: 'Client', sort: true, cell: ({ client }) => html`<${ClientLink} client=${client} />` },
     members.some((each) => each.awaited) && {
@@ -214,7 +215,7 @@ function Rebalances({ group, rebalances }) {
         <span class="change">
           generation ${generation}, ${durationMs === null ? 'still running' : `took ${format.duration(durationMs)}`}
         </span>
-        ${late && html`<span class="reason">Waited for <bdi>${late.client}</bdi> on ${late.host}.</span>`}
+        ${late && html`<span class="reason">Waited for <${Name} text=${late.client} /> on ${late.host}.</span>`}
         ${
           clientReason &&
           html`<span class="reason">

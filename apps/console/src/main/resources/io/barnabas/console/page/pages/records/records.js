@@ -1,11 +1,12 @@
 // The tab "Records" of a topic. Its address holds the order, the range, the filters and the registry's context.
 import {
   Button, CheckField, Empty, FormRow, Meter, Notice, Segments, SelectField, Table, TextField, Toolbar,
-  big, download, format, html, useAction, useEffect, useOffers, useQuery, useSession, useState,
+  big, format, href, html, openDialog, ungrouped, useEffect, useOffers, useQuery, useSession, useState,
 } from '../../kit.js';
 import { Excerpt, RecordDetail, absentValue } from './detail.js';
+import { ExportDialog } from './export.js';
 import { ProduceDialog } from './produce.js';
-import { FIXED_FORMATS, MAX_ROWS, recordsPath, useScan } from './scan.js';
+import { FIXED_FORMATS, MAX_ROWS, useScan } from './scan.js';
 
 const ORDERS = { newest: 'NEWEST_FIRST', oldest: 'OLDEST_FIRST', live: 'FOLLOW' };
 const FILTERS = ['contains', 'key', 'header', 'field'];
@@ -24,9 +25,18 @@ const COLUMNS = [
 ];
 
 /** Converts a log position for the API. A time without a zone means the browser's zone, not the node's. */
-function position(text) {
-  const [, day, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?))?$/.exec(text?.trim()) ?? [];
-  return (day && new Date(`${day}T${time}`).toJSON()) || text?.trim() || undefined;
+function position(text = '') {
+  const [, day, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?))?$/.exec(text.trim()) ?? [];
+  const date = new Date(`${day}T${time}`);
+  // JavaScript reads February 30 as a day in March. The API gets such a text as it is, and refuses it.
+  return day && format.day(date.getTime()) === day ? date.toJSON() : ungrouped(text.trim()) || undefined;
+}
+
+/** Returns a JSON filter without the spaces and quotes that it would match literally, if it has any. */
+function plainField(field = '') {
+  const [, path, value] = /^([^=]*)=(.*)$/s.exec(field) ?? [];
+  const plain = path && `${path.trim()}=${value.trim().replace(/^(["'])(.*)\1$/s, '$2')}`;
+  return plain !== field && plain;
 }
 
 function selection(query, order) {
@@ -51,7 +61,9 @@ export function TopicRecords({ topic }) {
 function Records({ topic }) {
   const [query, setQuery] = useQuery();
   const [restarts, setRestarts] = useState(0);
-  const [isProducing, setProducing] = useState(false);
+  const given = Object.fromEntries(FIELDS.map((name) => [name, query[name] ?? '']));
+  const [draft, setDraft] = useState(given);
+  useEffect(() => setDraft(given), [JSON.stringify(given)]);
   const mayProduce = useOffers('WRITE');
   const order = Object.hasOwn(ORDERS, query.order) ? query.order : 'newest';
   const formats = { keyFormat: formatOf(query.keyFormat), valueFormat: formatOf(query.valueFormat), context: query.context || undefined };
@@ -59,12 +71,15 @@ function Records({ topic }) {
   const chosen = { ...selection(query, order), ...formats };
   const scan = useScan(topic, { ...chosen, order: ORDERS[order] }, restarts);
   const restart = () => setRestarts((count) => count + 1);
-  const exporting = useAction(() => download(`${recordsPath(topic)}/export`, chosen, `${topic}.jsonl`));
+  const isEdited = FIELDS.some((name) => draft[name] !== given[name]);
+  const exportDialog = (onClose) => html`<${ExportDialog} topic=${topic} search=${chosen} rows=${scan.rows} isEdited=${isEdited} onClose=${onClose} />`;
+  const produceDialog = (onClose) => html`<${ProduceDialog} topic=${topic} onClose=${onClose} onDone=${() => order === 'live' || restart()} />`;
+  const likelyField = scan.page && scan.rows.length === 0 && plainField(query.field);
   const isSearch = FILTERS.some((name) => query[name]);
   const setOrder = (next) => (next === order ? restart() : setQuery({ order: next === 'newest' ? '' : next }));
 
   return html`<div class="stack records">
-    <${SearchForm} query=${query} isLive=${order === 'live'} onSubmit=${(draft) => (setQuery(draft), restart())} />
+    <${SearchForm} given=${given} draft=${draft} setDraft=${setDraft} isLive=${order === 'live'} onSubmit=${(fields) => (setQuery(fields), restart())} />
     <${Toolbar}>
       <${Segments} label="Order" value=${order} onChange=${setOrder} options=${[['newest', 'Newest'], ['oldest', 'Oldest'], ['live', 'Live']]} />
       <${Progress} scan=${scan} isLive=${order === 'live'} isSearch=${isSearch} />
@@ -72,27 +87,18 @@ function Records({ topic }) {
         <${SelectField} label="Keys" ...${formatField('keyFormat')} />
         <${SelectField} label="Values" ...${formatField('valueFormat')} />
         <${Button} icon="restart" label="Start again" onClick=${restart} />
-        <${Button} icon="download" title="All records that match, as JSON lines" disabled=${exporting.busy} onClick=${() => exporting.run()}>
-          ${exporting.busy ? 'Exporting…' : 'Export'}
-        <//>
-        ${mayProduce && html`<${Button} icon="plus" onClick=${() => setProducing(true)}>Produce<//>`}
+        <${Button} icon="download" onClick=${() => openDialog(exportDialog)}>Export<//>
+        ${mayProduce && html`<${Button} icon="plus" onClick=${() => openDialog(produceDialog)}>Produce<//>`}
       </div>
     <//>
-    ${exporting.error && html`<${Notice} tone="bad">${exportFailure(exporting.error)}<//>`}
+    ${likelyField && html`<${Notice}>
+      Quotes and spaces in a JSON filter count as part of the name or the value. Did you mean <a href=${href(['topics', topic, 'records'], { ...query, field: likelyField })}><code>${likelyField}</code></a>?
+    <//>`}
     <${Results} topic=${topic} formats=${formats} scan=${scan} isLive=${order === 'live'} isSearch=${isSearch} />
-    ${isProducing && html`<${ProduceDialog} topic=${topic} onClose=${() => setProducing(false)} onDone=${() => order === 'live' || restart()} />`}
   </div>`;
 }
 
-/** Returns the message for a failed export. A download that fails after it has begun carries no reason. */
-function exportFailure({ status, message }) {
-  return status === 0 ? 'The export broke off, and nothing was saved. "barnabas consume --json" also exports very large records.' : message;
-}
-
-function SearchForm({ query, isLive, onSubmit }) {
-  const given = Object.fromEntries(FIELDS.map((name) => [name, query[name] ?? '']));
-  const [draft, setDraft] = useState(given);
-  useEffect(() => setDraft(given), [JSON.stringify(given)]);
+function SearchForm({ given, draft, setDraft, isLive, onSubmit }) {
   const field = (name) => ({ value: draft[name], onChange: (value) => setDraft((last) => ({ ...last, [name]: value })) });
   const submit = (event) => {
     event.preventDefault();

@@ -1,10 +1,10 @@
-import { Empty, href, html } from '../../kit.js';
+import { Empty, Name, href, html } from '../../kit.js';
 import { visible } from '../records/bytes.js';
 
 export const SCHEMA_TYPES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 
 export function SubjectLink({ subject, version }) {
-  return html`<a class="name" href=${href(['schemas', subject], { version })}><bdi>${visible(subject)}</bdi></a>`;
+  return html`<a class="name" href=${href(['schemas', subject], { version })}><${Name} text=${visible(subject)} /></a>`;
 }
 
 export const SchemaText = ({ text }) => html`<pre class="card schema" tabindex="0"><span>${visible(text)}</span></pre>`;

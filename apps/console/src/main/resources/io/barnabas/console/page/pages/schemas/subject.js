@@ -1,10 +1,13 @@
 // One subject. Its address holds the version that is shown, and the one that it is compared with.
 import {
   Badge, Button, Columns, Empty, Facts, FormRow, Loaded, Notice, Page, Section, SelectField, Tabs, TextArea, TextField, Toolbar,
-  format, href, html, send, useAction, useApi, useQuery, useState,
+  createStore, format, href, html, send, useAction, useApi, useMemo, useQuery, useState,
 } from '../../kit.js';
 import { visible } from '../records/bytes.js';
 import { Changes, SCHEMA_TYPES, SchemaText, SubjectLink } from './parts.js';
+
+/** The last edited trial. It outlives its tab, so that the user can look at the versions meanwhile. */
+const edited = createStore(null);
 
 export function SubjectPage({ subject, tab }) {
   const [{ version, against }] = useQuery();
@@ -51,7 +54,10 @@ function Versions({ subject, versions, shown, indented, indentedContract, agains
 
 /** A form that checks an edited copy of the shown schema for compatibility. The next edit clears the result. */
 function Trial({ shown, indented }) {
-  const [draft, setDraft] = useState({ subject: shown.subject, type: shown.type, schema: indented, references: shown.references });
+  const last = edited.use();
+  const original = useMemo(() => ({ subject: shown.subject, type: shown.type, schema: indented, references: shown.references }), [shown.subject, shown.version]);
+  const draft = last?.subject === shown.subject ? last : original;
+  const setDraft = edited.set;
   const [tried, setTried] = useState({});
   const trying = useAction(async () => setTried({ draft, result: await send('POST', 'subject/trial', { body: draft }) }));
   const setReferences = (references) => setDraft({ ...draft, references });
@@ -73,6 +79,7 @@ function Trial({ shown, indented }) {
       <div class="inline">
         <${Button} kind="primary" disabled=${trying.busy} onClick=${() => trying.run()}>Check<//>
         <${Button} icon="plus" onClick=${() => setReferences([...draft.references, { name: '', subject: '', version: 1 }])}>Add reference<//>
+        ${draft !== original && html`<${Button} kind="quiet" onClick=${() => setDraft(null)}>Start from version ${shown.version}<//>`}
       </div>
     </div>
     <div class="stack" role="status">

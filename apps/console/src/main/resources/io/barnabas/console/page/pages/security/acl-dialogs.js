@@ -2,6 +2,7 @@ import {
   ActionDialog,
   CheckField,
   FormRow,
+  Name,
   Notice,
   SelectField,
   TextField,
@@ -58,7 +59,7 @@ function ChangeDialog({ change, onChanged, ...dialog }) {
     preview=${preview}
     effect=${({ effect }) => html`<${Effect} effect=${effect} />`}
     typeToConfirm=${locksOut ? 'lock me out' : undefined}
-    run=${({ body, effect }) => send('POST', 'acls', { body: { ...body, force: effect.locksOutCaller } })}
+    run=${({ body, effect }) => send('POST', 'acls', { body: { ...body, force: effect.locksOutCaller, state: effect.state } })}
     onDone=${({ created, deleted }) => {
       toast(
         [
@@ -89,10 +90,10 @@ function Effect({
     items.length > 0 &&
     html`<div><h3>${title}</h3><ul class="plain-list">${items.map((item) => html`<li>${text(item)}</li>`)}</ul></div>`;
   const loss = ({ principal, host, resource, operations }) =>
-    html`<b><bdi>${principal === 'User:*' ? 'Every other user' : principal}</bdi></b>
-      ${host !== '*' && ` at ${host}`}: ${format.list(operations)} on <bdi>${resource}</bdi>`;
+    html`<b><${Name} text=${principal === 'User:*' ? 'Every other user' : principal} /></b>
+      ${host !== '*' && ` at ${host}`}: ${format.list(operations)} on <${Name} text=${resource} />`;
   const denied = ({ key, operation, topic }) =>
-    html`${clientText(key)} ${operation === 'write' ? 'produces to' : 'fetches from'} <bdi>${topic}</bdi>`;
+    html`${clientText(key)} ${operation === 'write' ? 'produces to' : 'fetches from'} <${Name} text=${topic} />`;
   return html`${locksOutCaller && html`<${Notice} tone="bad">${LOCK_OUT}<//>`}
     ${enforced && deniedClients.length > 0 && html`<${Notice} tone="warn">Connected clients would be denied.<//>`}
     ${list('To create', created, aclText)} ${list('To delete', deleted, aclText)}

@@ -1,5 +1,5 @@
 // Formats ACLs as readable text.
-import { html } from '../../kit.js';
+import { Name, html } from '../../kit.js';
 
 const ON_ALL = ['describe', 'describe-configs', 'alter-configs'];
 
@@ -20,11 +20,11 @@ export function resourceText({ resourceType, resourceName, patternType }) {
   const type = RESOURCES[resourceType]?.label ?? resourceType;
   if (resourceType === 'CLUSTER') return type;
   const kind = patternType === 'PREFIXED' ? `${type} prefix` : type;
-  return html`<span class="muted">${kind}</span> <bdi>${resourceName}</bdi>`;
+  return html`<span class="muted">${kind}</span> <${Name} text=${resourceName} />`;
 }
 
 export function aclText(acl) {
   const verb = acl.permission === 'deny' ? 'Deny' : 'Allow';
-  return html`<b>${verb}</b> <bdi>${acl.principal}</bdi> ${acl.operation} · ${resourceText(acl)}
-    ${acl.host !== '*' && html` · from <bdi>${acl.host}</bdi>`}`;
+  return html`<b>${verb}</b> <${Name} text=${acl.principal} /> ${acl.operation} · ${resourceText(acl)}
+    ${acl.host !== '*' && html` · from <${Name} text=${acl.host} />`}`;
 }

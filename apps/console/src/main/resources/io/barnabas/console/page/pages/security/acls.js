@@ -1,6 +1,7 @@
 import {
   Filter,
   Loaded,
+  Name,
   Notice,
   Page,
   Status,
@@ -13,7 +14,7 @@ import {
 } from '../../kit.js';
 import { AclDialog, DeleteAclDialog, PresetDialog } from './acl-dialogs.js';
 import { resourceText } from './acl-text.js';
-import { ChangeButton, Truncated, useDialog } from './parts.js';
+import { ChangeButton, Truncated, dialogsOf } from './parts.js';
 
 const nameOf = ({ permission, principal, operation, resourceName }) =>
   `${permission} ${principal} ${operation} ${resourceName}`;
@@ -23,7 +24,7 @@ const columnsOf = (open) => [
     key: 'principal',
     title: 'Principal',
     sort: true,
-    cell: ({ principal }) => html`<bdi class="name truncate">${principal}</bdi>`,
+    cell: ({ principal }) => html`<${Name} class="name truncate" text=${principal} />`,
   },
   {
     key: 'permission',
@@ -50,7 +51,7 @@ const columnsOf = (open) => [
     wide: true,
     sort: true,
     cell: ({ host }) =>
-      host === '*' ? html`<span class="muted">Any host</span>` : html`<bdi>${host}</bdi>`,
+      host === '*' ? html`<span class="muted">Any host</span>` : html`<${Name} text=${host} />`,
   },
   {
     key: 'actions',
@@ -69,7 +70,7 @@ const columnsOf = (open) => [
 export function AclsPage() {
   const [query] = useQuery();
   const list = useApi('acls', { search: query.q }, { keep: true });
-  const [dialog, open] = useDialog(list);
+  const open = dialogsOf(list);
   const actions = html`<${ChangeButton} onClick=${() => open(PresetDialog)}>Grant to a program<//>
     <${ChangeButton} kind="primary" icon="plus" onClick=${() => open(AclDialog)}>Create ACL<//>`;
   return html`<${Page} title="ACLs" note=${list.data && noteOf(list.data)} actions=${actions}>
@@ -88,7 +89,6 @@ export function AclsPage() {
           empty=${query.q ? 'No ACL matches the filter.' : 'There are no ACLs.'}
         />`}
     <//>
-    ${dialog}
   <//>`;
 }
 

@@ -1,19 +1,14 @@
 // What the pages for users, ACLs and quotas share.
-import { Button, Notice, format, html, useOffers, useState } from '../../kit.js';
+import { Button, Name, Notice, format, html, openDialog, useOffers, useState } from '../../kit.js';
 
 /** A button that changes something; absent without the operation on the cluster that it `needs`. */
 export function ChangeButton({ needs = 'ALTER', ...props }) {
   return useOffers(needs) ? html`<${Button} ...${props} />` : null;
 }
 
-/** The one open dialog of a page: returns it and `open(Component, props)`. The list is read again after a change. */
-export function useDialog(list) {
-  const [shown, setShown] = useState(null);
-  const dialog =
-    shown &&
-    html`<${shown.component} ...${shown.props} onClose=${() => setShown(null)} onChanged=${list.reload} />`;
-  return [dialog, (component, props) => setShown({ component, props })];
-}
+/** Returns `open(Component, props)`, which opens a dialog. The list is read again after its change. */
+export const dialogsOf = (list) => (component, props) =>
+  openDialog((onClose) => html`<${component} ...${props} onClose=${onClose} onChanged=${list.reload} />`);
 
 /** The values of a form, and `field(name)`, which gives a field its value and onChange. */
 export function useForm(initial) {
@@ -34,4 +29,4 @@ export function Truncated({ shown, total }) {
 }
 
 export const clientText = ({ clientId, principal, host }) =>
-  html`<bdi>${clientId || '(empty)'}</bdi> <span class="muted">(<bdi>${principal}</bdi> at ${host})</span>`;
+  html`<${Name} text=${clientId || '(empty)'} /> <span class="muted">(<${Name} text=${principal} /> at ${host})</span>`;

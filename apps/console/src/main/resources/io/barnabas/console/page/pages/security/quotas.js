@@ -3,6 +3,7 @@ import {
   Filter,
   FormRow,
   Loaded,
+  Name,
   Notice,
   Page,
   SelectField,
@@ -17,7 +18,7 @@ import {
   useOperations,
   useQuery,
 } from '../../kit.js';
-import { ChangeButton, Truncated, clientText, useDialog, useForm } from './parts.js';
+import { ChangeButton, Truncated, clientText, dialogsOf, useForm } from './parts.js';
 
 const BYTES_HINT = 'Bytes per second, such as 10MiB.';
 const QUOTAS = {
@@ -55,7 +56,7 @@ const entityName = (entity) =>
     .map(({ type, name }) => (typeof name === 'string' ? `${type} ${name}` : `default ${type}`))
     .join(', ');
 const partText = ({ type, name }) => {
-  const text = typeof name === 'string' ? html`<bdi>${name}</bdi>` : html`<i>default</i>`;
+  const text = typeof name === 'string' ? html`<${Name} text=${name} />` : html`<i>default</i>`;
   return html`<span class="truncate"><span class="muted">${PARTS[type]}</span> ${text}</span>`;
 };
 const entityText = (entity) => html`<span class="inline">
@@ -65,7 +66,7 @@ const entityText = (entity) => html`<span class="inline">
 export function QuotasPage() {
   const [query] = useQuery();
   const list = useApi('quotas', { search: query.q }, { keep: true });
-  const [dialog, open] = useDialog(list);
+  const open = dialogsOf(list);
   // Changing quotas does not need Describe on the cluster, but without it the cluster reports no allowed operations.
   const needs = useOperations()?.length === 0 && list.data ? null : 'ALTER_CONFIGS';
   const columns = [
@@ -121,7 +122,6 @@ export function QuotasPage() {
           empty=${query.q ? 'No quota matches the filter.' : 'There are no quotas.'}
         />`}
     <//>
-    ${dialog}
   <//>`;
 }
 
@@ -131,7 +131,7 @@ function ChangeDialog({ body, onChanged, ...dialog }) {
     ...${dialog}
     preview=${() => send('POST', 'quotas/effect', { body })}
     effect=${(effect) => html`<${Effect} body=${body} effect=${effect} />`}
-    run=${() => send('PUT', 'quotas', { body })}
+    run=${({ state }) => send('PUT', 'quotas', { body: { ...body, state } })}
     onDone=${() => {
       toast(`Changed the quotas of ${entityName(body.entity)}.`);
       onChanged();

@@ -2,6 +2,7 @@ import {
   ActionDialog,
   Filter,
   Loaded,
+  Name,
   Notice,
   Page,
   Table,
@@ -17,18 +18,18 @@ import {
   useQuery,
   useState,
 } from '../../kit.js';
-import { ChangeButton, Truncated, clientText, useDialog, useForm } from './parts.js';
+import { ChangeButton, Truncated, clientText, dialogsOf, useForm } from './parts.js';
 
 export function UsersPage() {
   const [query] = useQuery();
   const list = useApi('users', { search: query.q }, { keep: true });
-  const [dialog, open] = useDialog(list);
+  const open = dialogsOf(list);
   const columns = [
     {
       key: 'user',
       title: 'User',
       sort: true,
-      cell: ({ user }) => html`<bdi class="name truncate">${user}</bdi>`,
+      cell: ({ user }) => html`<${Name} class="name truncate" text=${user} />`,
     },
     {
       key: 'mechanisms',
@@ -73,7 +74,6 @@ export function UsersPage() {
           empty=${query.q ? 'No user matches the filter.' : 'There are no SCRAM users.'}
         />`}
     <//>
-    ${dialog}
   <//>`;
 }
 
@@ -106,9 +106,9 @@ function PasswordDialog({ user: existing, onClose, onChanged }) {
   const effect = (result) =>
     result.exists
       ? html`${result.passwordRisk && html`<${Notice} tone="bad">${result.passwordRisk}<//>`}
-          <p>The password of <b><bdi>${user}</bdi></b> will be replaced.</p>
+          <p>The password of <b><${Name} text=${user} /></b> will be replaced.</p>
           <${Connected} effect=${result}>They need the new password when they next authenticate.<//>`
-      : html`<p><b><bdi>${user}</bdi></b> will be created for both SCRAM mechanisms.</p>
+      : html`<p><b><${Name} text=${user} /></b> will be created for both SCRAM mechanisms.</p>
           <p>${format.count(result.acls, 'ACL names', 'ACLs name')} this user so far.</p>`;
   const secret = { type: 'password', autocomplete: 'new-password' };
   return html`<${ActionDialog}
@@ -119,7 +119,7 @@ function PasswordDialog({ user: existing, onClose, onChanged }) {
     preview=${preview}
     effect=${effect}
     typeToConfirm=${confirmation}
-    run=${(result) => send('PUT', 'users', { body: { user, password, force: Boolean(result.passwordRisk) } })}
+    run=${(result) => send('PUT', 'users', { body: { user, password, force: Boolean(result.passwordRisk), state: result.state } })}
     onClose=${onClose}
     onDone=${() => {
       toast(`${user} can authenticate with the new password.`);
@@ -142,7 +142,7 @@ function DeleteDialog({ user, onClose, onChanged }) {
   const effect = (
     result,
   ) => html`${result.deletionRisk && html`<${Notice} tone="bad">${result.deletionRisk}<//>`}
-    <p><b><bdi>${user}</bdi></b> can no longer authenticate, and its delegation tokens expire.</p>
+    <p><b><${Name} text=${user} /></b> can no longer authenticate, and its delegation tokens expire.</p>
     <${Connected} effect=${result}>Their connections stay until they must authenticate again.<//>
     ${result.acls > 0 && html`<p>${format.count(result.acls, 'ACL stays', 'ACLs stay')} for this name.</p>`}`;
   return html`<${ActionDialog}
@@ -152,7 +152,7 @@ function DeleteDialog({ user, onClose, onChanged }) {
     preview=${preview}
     effect=${effect}
     typeToConfirm=${confirmation}
-    run=${(result) => send('DELETE', 'users', { params: { user, force: Boolean(result.deletionRisk) } })}
+    run=${(result) => send('DELETE', 'users', { params: { user, force: Boolean(result.deletionRisk), state: result.state } })}
     onClose=${onClose}
     onDone=${({ endedTokens }) => {
       toast(

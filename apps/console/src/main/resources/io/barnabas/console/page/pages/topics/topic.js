@@ -46,6 +46,9 @@ export function TopicPage({ topic, tab, tabs, actions }) {
   const [query] = useQuery();
   const other = tabs.find((each) => each.path === tab);
   const { view, pager } = usePartitions(other ? null : topicPath(topic), query.problems === 'true');
+  // The other tabs would take a missing topic for one without groups, clients or records.
+  const presence = useApi(other ? topicPath(topic) : null, { limit: 1 }, { everyMs: 10_000 });
+  const isMissing = (other ? presence : view).error?.status === 404;
   const links = [
     { label: 'Partitions', href: href(['topics', topic]), current: !other },
     ...tabs.map((each) => ({ label: each.label, href: href(['topics', topic, each.path]), current: each === other })),
@@ -54,12 +57,12 @@ export function TopicPage({ topic, tab, tabs, actions }) {
     title=${topic}
     crumbs=${[{ label: 'Topics', href: href(['topics']) }]}
     badges=${view.data?.topic && html`<${PartitionStates} counts=${view.data.topic.partitions} />`}
-    actions=${actions.map((action) => html`<${action} topic=${topic} />`)}
+    actions=${!isMissing && actions.map((action) => html`<${action} topic=${topic} />`)}
   >
     <${Tabs} tabs=${links} />
     ${
       other
-        ? html`<${other.component} topic=${topic} />`
+        ? isMissing ? html`<${Loaded} from=${presence} />` : html`<${other.component} topic=${topic} />`
         : html`<${Overview} topic=${topic} view=${view} pager=${pager} />`
     }
   <//>`;
