@@ -315,6 +315,6 @@ class RecordCommandsTest {
   @Test
   void anAclForATopicWithAStarIsRefused() {
     assertThat(terminal.errors(2, "acls create --user carol --topic ord* read"))
-        .contains("--prefix");
+        .contains("match by prefix, without the star");
   }
 }
