@@ -3,9 +3,11 @@ package io.barnabas.api;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.Command;
 import io.barnabas.net.Access;
+import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -58,20 +60,31 @@ public final class MetadataWriter {
   /**
    * Submits a command, then waits until this node's replicas match the new metadata image. That
    * wait is skipped if nothing has changed, because the node may still be recovering its
-   * partitions.
+   * partitions. It also ends after half of the timeout, because opening thousands of replicas can
+   * take longer, and the client must learn that its change was made.
    *
    * @param error extracts the error code from the result for one item
    * @param timeoutMs the future fails after this time; the change may still be made later
    */
   public <R> CompletableFuture<List<R>> submitAndReconcile(
       Command<List<R>> command, boolean validateOnly, Function<R, Errors> error, int timeoutMs) {
+    long waitEndNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs) / 2;
     CompletableFuture<List<R>> changed =
         controller
             .submit(command, timeoutMs)
             .thenCompose(results ->
                 !validateOnly && results.stream().anyMatch(one -> error.apply(one) == Errors.NONE)
-                    ? reconciled.get().thenApply(done -> results)
+                    ? reconciledOrAt(waitEndNanos).thenApply(_ -> results)
                     : CompletableFuture.completedFuture(results));
     return Futures.within(world, timeoutMs, changed);
+  }
+
+  private CompletableFuture<Void> reconciledOrAt(long endNanos) {
+    CompletableFuture<Void> ended = reconciled.get().copy();
+    Clock.Timer timer =
+        world
+            .clock()
+            .schedule(Math.max(0, endNanos - world.clock().nanoTime()), () -> ended.complete(null));
+    return ended.whenComplete((_, _) -> timer.cancel());
   }
 }

@@ -21,7 +21,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -159,17 +161,26 @@ class ControlHandlersTest {
   }
 
   @Test
-  void onlyRealChangesWaitForTheNodeAndTheyTimeOut() {
+  void onlyRealChangesWaitForTheNodeAndTheySucceedWithoutIt() {
     run(node -> {
-      assertThat(only(create(node, true))).isEqualTo(Errors.NONE);
-      assertThat(delete(node, "t")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-      assertThat(alter(node, "t", false)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-      assertThat(only(create(node, false))).isEqualTo(Errors.REQUEST_TIMED_OUT);
-      assertThat(only(create(node, false))).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
-      assertThat(alter(node, "t", true)).isEqualTo(Errors.NONE);
-      assertThat(alter(node, "t", false)).isEqualTo(Errors.REQUEST_TIMED_OUT);
-      assertThat(delete(node, "t")).isEqualTo(Errors.REQUEST_TIMED_OUT);
+      assertOutcome(node, () -> only(create(node, true)), Errors.NONE, false);
+      assertOutcome(node, () -> delete(node, "t"), Errors.UNKNOWN_TOPIC_OR_PARTITION, false);
+      assertOutcome(node, () -> alter(node, "t", false), Errors.UNKNOWN_TOPIC_OR_PARTITION, false);
+
+      assertOutcome(node, () -> only(create(node, false)), Errors.NONE, true);
+      assertOutcome(node, () -> only(create(node, false)), Errors.TOPIC_ALREADY_EXISTS, false);
+      assertOutcome(node, () -> alter(node, "t", true), Errors.NONE, false);
+      assertOutcome(node, () -> alter(node, "t", false), Errors.NONE, true);
+      assertOutcome(node, () -> delete(node, "t"), Errors.NONE, true);
     });
+  }
+
+  private static void assertOutcome(
+      ControlNode node, Supplier<Errors> request, Errors expected, boolean waits) {
+    long beganNanos = node.world().clock().nanoTime();
+    assertThat(request.get()).isEqualTo(expected);
+    long simulatedMs = TimeUnit.NANOSECONDS.toMillis(node.world().clock().nanoTime() - beganNanos);
+    assertThat(simulatedMs >= WAIT_MS / 2).as("it waits for the node").isEqualTo(waits);
   }
 
   @Test
