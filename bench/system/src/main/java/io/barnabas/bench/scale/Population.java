@@ -3,6 +3,7 @@ package io.barnabas.bench.scale;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ final class Population {
   private static final int ACLS_PER_USER = 10;
   private static final int PAUSE_MS = 200;
   private static final int WRITE_LIMIT_MS = 60_000;
+  private static final int ADMIN_LIMIT_MS = 600_000;
 
   /** The last version that names topics, and so needs no look-up of their IDs. */
   private static final int PRODUCE_VERSION = 12;
@@ -51,6 +53,14 @@ final class Population {
   /** The name has a dot, as many real ones do, so the controller checks it for collisions. */
   static String topic(int number) {
     return "shop.topic-" + number;
+  }
+
+  /** Creates a client that waits for as long as thousands of replicas take to open. */
+  static Admin admin(ClientAccess clients) {
+    return Admin.create(
+        clients.with(
+            Map.of(
+                "request.timeout.ms", ADMIN_LIMIT_MS, "default.api.timeout.ms", ADMIN_LIMIT_MS)));
   }
 
   static List<TopicPartition> partitionsOf(List<NewTopic> topics) {

@@ -115,7 +115,7 @@ public final class ScaleMeasure implements FreshMeasure {
     try (BrokerProcess node =
         BrokerProcess.barnabas(launcher(turn, HEAP + jmx), turn.directory(), settings)) {
       Stopwatch watch = new Stopwatch(turn, size + " on one node: ", List.of(node));
-      try (Admin admin = node.clients().admin()) {
+      try (Admin admin = Population.admin(node.clients())) {
         watch.prepare("create the topics", () -> Population.createTopics(admin, topics));
         watch.prepare("first writes", () -> Population.writeToAll(watch.nodes(), partitions));
         watch.prepare("create the ACLs", () -> Population.createAcls(admin, size));
@@ -211,7 +211,7 @@ public final class ScaleMeasure implements FreshMeasure {
     Map<String, String> settings = Map.of("http.listener", "", "min.insync.replicas", "1");
     try (ClusterProcess cluster =
             ClusterProcess.barnabas(launcher(turn, HEAP), turn.directory(), 3, settings);
-        Admin admin = cluster.clients().admin()) {
+        Admin admin = Population.admin(cluster.clients())) {
       List<BrokerProcess> nodes = cluster.ids().stream().map(cluster::node).toList();
       Stopwatch watch = new Stopwatch(turn, size + " on three nodes: ", nodes);
       Until.holds("all nodes", () -> admin.describeCluster().nodes().get().size() == nodes.size());
