@@ -5,6 +5,7 @@ import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.WorkNotice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -28,10 +29,18 @@ public abstract class ClientCommand implements Callable<Integer> {
     return 0;
   }
 
+  /** Whether the command may be silent because it waits for a person or for new records. */
+  protected boolean waitsForInput() {
+    return false;
+  }
+
   @Override
   public final Integer call() {
     Output out = new Output(System.out, json);
-    try {
+    try (WorkNotice notice = new WorkNotice()) {
+      if (!waitsForInput()) {
+        notice.startOnTerminal(out);
+      }
       cluster.file().warnings().forEach(out::warn);
       run(cluster, out);
     } catch (TimeoutException | AdminException e) {

@@ -85,6 +85,11 @@ public final class EventsCommand extends ClientCommand {
   private List<Unknown> reported = List.of();
 
   @Override
+  protected boolean waitsForInput() {
+    return follows;
+  }
+
+  @Override
   protected void run(ClientFactory cluster, Output out) {
     if (follows && until != null) {
       throw new InvalidArgumentException("The options --follow and --until exclude each other.");

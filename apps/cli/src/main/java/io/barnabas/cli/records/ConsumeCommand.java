@@ -140,6 +140,11 @@ public final class ConsumeCommand extends ClientCommand {
   private boolean committed;
 
   @Override
+  protected boolean waitsForInput() {
+    return true;
+  }
+
+  @Override
   protected void run(ClientFactory cluster, Output out) {
     DecodeWarnings warnings = new DecodeWarnings(out, formats.choosesValueFormat());
     try (ConsumerShutdown shutdown = new ConsumerShutdown();

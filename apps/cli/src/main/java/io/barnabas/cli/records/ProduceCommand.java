@@ -140,6 +140,11 @@ public final class ProduceCommand extends ClientCommand {
   @Mixin private EncodeOptions encodings = new EncodeOptions();
 
   @Override
+  protected boolean waitsForInput() {
+    return true;
+  }
+
+  @Override
   protected void run(ClientFactory cluster, Output out) {
     if (format == Format.json && keySeparator != null) {
       throw new InvalidArgumentException(

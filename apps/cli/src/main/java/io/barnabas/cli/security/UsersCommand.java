@@ -63,6 +63,11 @@ public final class UsersCommand extends CommandGroup {
     private @Nullable Path passwordFile;
 
     @Override
+    protected boolean waitsForInput() {
+      return true;
+    }
+
+    @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin()) {
         String password = password();

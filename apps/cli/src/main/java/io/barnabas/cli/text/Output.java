@@ -20,6 +20,7 @@ public final class Output {
   private final PrintStream out;
   private final boolean isJson;
   private final boolean isTerminal = Progress.isOutTerminal();
+  private volatile boolean hasPrinted;
 
   /**
    * Writes to a stream, which the caller closes.
@@ -43,9 +44,15 @@ public final class Output {
     return isJson;
   }
 
+  /** Returns whether the output has begun. Any thread may call this. */
+  boolean hasPrinted() {
+    return hasPrinted;
+  }
+
   /** Prints a line or a {@link Table}, for people or programs. Control characters are escaped. */
   public void line(Object line) {
     String text = line.toString();
+    hasPrinted = true;
     out.print(line instanceof Table ? Printable.lines(text) : Printable.line(text));
     out.print('\n');
   }
@@ -101,6 +108,7 @@ public final class Output {
 
   /** Writes bytes as they are. A terminal gets them as text with escaped control characters. */
   public void bytes(byte[] bytes) {
+    hasPrinted = true;
     if (isTerminal) {
       out.print(Printable.lines(new String(bytes, StandardCharsets.UTF_8)));
     } else {

@@ -31,7 +31,7 @@ public final class Progress {
 
   /** Progress on standard error. It is invisible unless standard error is a terminal. */
   public static Progress onTerminal() {
-    return new Progress(System.err, Boolean.getBoolean(ERR_IS_TERMINAL));
+    return new Progress(System.err, isErrTerminal());
   }
 
   /**
@@ -39,7 +39,11 @@ public final class Progress {
    * and standard output is not, so that it does not mix with printed records.
    */
   public static Progress unlessOutputIsTerminal() {
-    return new Progress(System.err, Boolean.getBoolean(ERR_IS_TERMINAL) && !isOutTerminal());
+    return new Progress(System.err, isErrTerminal() && !isOutTerminal());
+  }
+
+  static boolean isErrTerminal() {
+    return Boolean.getBoolean(ERR_IS_TERMINAL);
   }
 
   static boolean isOutTerminal() {

@@ -201,7 +201,11 @@ final class DirectoryReconciler {
     for (ImageDiff.Changed topic : diff.beginPass(wanted, wasCutShort)) {
       applyTopic(topic.now(), topic.before(), wanted, toOpen);
     }
-    opener.openAll(toOpen);
+    opener.openAll(
+        toOpen,
+        left ->
+            LOG.info(
+                "Opening {} replicas in {}: {} are left", toOpen.size(), directory.path(), left));
     node.missing().logNewlyMissing();
     resumeMoves();
     node.locations().forgetReportedMoves(directory, wanted);

@@ -1,6 +1,7 @@
 package io.barnabas.replica.manager;
 
 import io.barnabas.replica.Worker;
+import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.BoundedExecutor;
 import io.barnabas.world.concurrent.BoundedExecutor.Limits;
@@ -12,7 +13,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaOpener {
   private static final int MAX_THREADS = 8;
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   interface Opening {
     /**
@@ -34,6 +38,7 @@ final class ReplicaOpener {
 
   private final BoundedExecutor helpers;
   private final Worker worker;
+  private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
 
   // The two queues are guarded by the lock.
@@ -44,6 +49,7 @@ final class ReplicaOpener {
     Limits limits = Limits.ofThreads(() -> MAX_THREADS - 1);
     helpers = new BoundedExecutor(world, i -> "barnabas-opening-" + (i + 1), limits);
     this.worker = worker;
+    clock = world.clock();
   }
 
   /**
@@ -74,10 +80,11 @@ final class ReplicaOpener {
   /**
    * Opens all of the given replicas, and returns when each is served or offline.
    *
+   * @param progress is told every few seconds how many replicas still wait to be opened
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the worker is stopping, in
    *     which case the remaining replicas stay closed
    */
-  void openAll(Map<TopicPartition, Opening> wanted) {
+  void openAll(Map<TopicPartition, Opening> wanted, IntConsumer progress) {
     lock.lock();
     try {
       waiting.clear();
@@ -88,20 +95,34 @@ final class ReplicaOpener {
     }
     Queue<CompletableFuture<Void>> served = new ConcurrentLinkedQueue<>();
     for (int i = 1; i < Math.min(MAX_THREADS, wanted.size()); i++) {
-      helpers.execute(() -> open(served));
+      helpers.execute(() -> open(served, _ -> {}));
     }
-    open(served);
+    open(served, progress);
     helpers.joinThreads();
     // Without this wait, the next pass could open one of these replicas a second time.
     served.forEach(CompletableFuture::join);
     worker.checkNotStopping();
   }
 
-  private void open(Queue<CompletableFuture<Void>> served) {
+  private void open(Queue<CompletableFuture<Void>> served, IntConsumer progress) {
+    long reportedNanos = clock.nanoTime();
     Opening opening = next();
     while (opening != null && !worker.isStopping()) {
       opening.begin().ifPresent(served::add);
       opening = next();
+      if (opening != null && clock.nanoTime() - reportedNanos >= PROGRESS_NANOS) {
+        reportedNanos = clock.nanoTime();
+        progress.accept(waitingCount());
+      }
+    }
+  }
+
+  private int waitingCount() {
+    lock.lock();
+    try {
+      return waiting.size();
+    } finally {
+      lock.unlock();
     }
   }
 

@@ -7,12 +7,15 @@ import io.barnabas.replica.Worker;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,8 @@ class ReplicaOpenerTest {
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
   private final List<Integer> begun = new CopyOnWriteArrayList<>();
   private final List<Integer> served = new CopyOnWriteArrayList<>();
+
+  private final List<Integer> progress = new CopyOnWriteArrayList<>();
 
   private interface Step {
     void run(ReplicaOpener openings, Worker worker);
@@ -73,8 +78,9 @@ class ReplicaOpenerTest {
   @Test
   void allAreServedWhenItReturns() {
     run((openings, worker) -> {
-      openings.openAll(wanted(() -> {}));
+      openings.openAll(wanted(() -> {}), progress::add);
       assertThat(served).hasSize(COUNT).doesNotHaveDuplicates();
+      assertThat(progress).isEmpty();
     });
   }
 
@@ -86,7 +92,8 @@ class ReplicaOpenerTest {
             openings.prioritize(partition(COUNT - 1));
             openings.prioritize(partition(COUNT - 1));
             openings.prioritize(partition(COUNT));
-          }));
+          }),
+          progress::add);
       assertThat(begun).hasSize(COUNT).doesNotHaveDuplicates();
       // Only those that the other threads had begun meanwhile come before it.
       assertThat(begun.indexOf(COUNT - 1)).isLessThan(COUNT / 2);
@@ -96,10 +103,23 @@ class ReplicaOpenerTest {
   @Test
   void noMoreAreBegunOnceTheWorkerIsToStop() {
     run((openings, worker) -> {
-      assertThatThrownBy(() -> openings.openAll(wanted(worker::stop)))
+      assertThatThrownBy(() -> openings.openAll(wanted(worker::stop), progress::add))
           .isInstanceOf(KafkaStorageException.class);
       assertThat(begun).hasSizeLessThan(COUNT);
       assertThat(served).hasSameSizeAs(begun);
+    });
+  }
+
+  @Test
+  void aLongOpeningReportsHowManyReplicasAreLeft() {
+    run((openings, _) -> {
+      Runnable slowDisk = () -> world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      Map<TopicPartition, ReplicaOpener.Opening> wanted = new LinkedHashMap<>();
+      IntStream.range(0, 140).forEach(i -> wanted.put(partition(i), () -> open(i, slowDisk)));
+
+      openings.openAll(wanted, progress::add);
+
+      assertThat(progress).hasSize(3).isSortedAccordingTo(Comparator.reverseOrder());
     });
   }
 }
