@@ -17,6 +17,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Defines and validates the group-level settings, under Kafka's names. They can be set before the
@@ -145,6 +146,13 @@ public final class GroupSettings {
     }
     if (name.equals(ShareGroupSettings.DEAD_LETTER_TOPIC) && value.startsWith("__")) {
       throw new InvalidConfigurationException(name + ": DLQ topic name must not start with '__'");
+    }
+    if (name.equals(ShareGroupSettings.DEAD_LETTER_TOPIC)
+        && !value.isEmpty()
+        && !Topic.isValid(value)) {
+      throw new InvalidConfigurationException(
+          "The value of %s is not a valid topic name. Use up to 249 of the characters %s."
+              .formatted(name, Topic.LEGAL_CHARS));
     }
     if (name.equals(TAGS)) {
       List<String> tags = Arrays.stream(value.split(",", -1)).map(String::trim).toList();

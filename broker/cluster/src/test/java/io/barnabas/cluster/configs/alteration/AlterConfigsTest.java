@@ -128,6 +128,7 @@ class AlterConfigsTest {
         "consumer.assignment.interval.ms | 999999 | must be in the range 0 to 15000 inclusive.",
         "consumer.assignor.offload.enable | false | -",
         "errors.deadletterqueue.topic.name | __x | DLQ topic name must not start with '__'",
+        "errors.deadletterqueue.topic.name | dlq/jobs | is not a valid topic name",
         "nope | 1 | Unknown group config name: nope",
       })
   void settingsOfGroups(String name, String value, String refusal) {
