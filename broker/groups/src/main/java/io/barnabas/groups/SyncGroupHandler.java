@@ -50,6 +50,14 @@ final class SyncGroupHandler extends Handler<SyncGroupRequestData> {
         request.groupId(),
         new GroupCommand.Sync(request, images.get()),
         response -> response,
-        error -> new SyncGroupResponseData().setErrorCode(error.code()));
+        error -> new SyncGroupResponseData().setErrorCode(forClient(error).code()));
+  }
+
+  /**
+   * Tells the member to rejoin while the coordinator is loading. The Java client retries JoinGroup
+   * after COORDINATOR_LOAD_IN_PROGRESS, but treats that error as fatal in SyncGroup.
+   */
+  private static Errors forClient(Errors error) {
+    return error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.REBALANCE_IN_PROGRESS : error;
   }
 }
