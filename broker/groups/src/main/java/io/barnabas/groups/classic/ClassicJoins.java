@@ -91,11 +91,17 @@ public final class ClassicJoins {
     Request request = new Request(command, waiter);
     Optional<ClassicGroup> known = step.state().classic(request.group());
     Errors refusal = refusal(request, known);
-    if (refusal != Errors.NONE) {
-      // A member that a full group refuses gets no id either.
-      String id = refusal == Errors.GROUP_MAX_SIZE_REACHED ? "" : request.data().memberId();
-      step.respond(waiter, GroupStep.refusedJoin(id, refusal));
+    if (refusal == Errors.GROUP_MAX_SIZE_REACHED) {
+      step.respond(waiter, GroupStep.refusedJoin("", refusal));
+      removeRefusedMember(step, known.orElseThrow(), request);
       return;
+    } else if (refusal != Errors.NONE) {
+      step.respond(waiter, GroupStep.refusedJoin(request.data().memberId(), refusal));
+      return;
+    }
+    if (known.isEmpty()) {
+      // The new classic group replaces an empty group of another type, and keeps its offsets.
+      step.delete(request.group());
     }
     ClassicGroup group = known.orElseGet(() -> ClassicGroup.empty(request.group()));
     if (request.isNewcomer()) {
@@ -105,6 +111,19 @@ public final class ClassicJoins {
     } else {
       rejoinKnownMember(step, group, request);
     }
+  }
+
+  /** Removes a member that a full group has refused, so that the rebalance does not wait for it. */
+  private void removeRefusedMember(GroupStep step, ClassicGroup group, Request request) {
+    String id = request.data().memberId();
+    if (group.pendingJoin().contains(id)) {
+      rebalance.dropNewcomer(step, group, id);
+    }
+    group
+        .member(id)
+        .ifPresent(member ->
+            rebalance.remove(
+                step, group, member, GroupTrigger.of(GroupCause.MEMBER_LEFT, member.name())));
   }
 
   private Errors refusal(Request request, Optional<ClassicGroup> known) {
@@ -183,7 +202,8 @@ public final class ClassicJoins {
 
   /**
    * Replaces a static member that has rejoined under a new member ID, and fences the old ID. A
-   * stable group whose protocol stays the same does not rebalance.
+   * stable group whose protocol stays the same does not rebalance, unless the old member had yet to
+   * start the second round of a cooperative rebalance.
    */
   private void replaceStaticMember(
       GroupStep step, ClassicGroup group, ClassicMember before, Request request, String id) {
@@ -195,7 +215,7 @@ public final class ClassicJoins {
     step.restartSessionTimer(changed, member);
     boolean sameProtocol = changed.protocol().equals(Optional.of(changed.chooseProtocol()));
     GroupTrigger trigger = request.trigger(GroupCause.STATIC_MEMBER_REPLACED, member);
-    if (group.is(State.STABLE) && sameProtocol) {
+    if (group.is(State.STABLE) && sameProtocol && !group.isRevoking(before)) {
       step.store(changed);
       step.history(group.id()).memberChanged(group.generation(), trigger);
       step.respond(request.waiter(), staticRejoinResponse(group, changed, request, id));

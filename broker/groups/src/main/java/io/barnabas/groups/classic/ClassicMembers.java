@@ -74,15 +74,15 @@ public final class ClassicMembers {
       return wrong;
     } else if (request.generationId() != group.generation()) {
       return Errors.ILLEGAL_GENERATION;
+    } else if (group.is(State.PREPARING)) {
+      // This comes before the fatal error below, because a member that joined before the group was
+      // converted names the consumer group's choice of protocol.
+      return Errors.REBALANCE_IN_PROGRESS;
     } else if (differs(request.protocolType(), group.protocolType())
         || differs(request.protocolName(), group.protocol())) {
       return Errors.INCONSISTENT_GROUP_PROTOCOL;
     }
-    return switch (group.state()) {
-      case EMPTY -> Errors.UNKNOWN_MEMBER_ID;
-      case PREPARING -> Errors.REBALANCE_IN_PROGRESS;
-      case COMPLETING, STABLE -> Errors.NONE;
-    };
+    return Errors.NONE;
   }
 
   private static boolean differs(@Nullable String said, Optional<String> is) {

@@ -1,6 +1,5 @@
 package io.barnabas.groups.classic;
 
-import io.barnabas.coordinator.Bytes;
 import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.ClassicGroup.InitialDelay;
@@ -30,6 +29,17 @@ public final class ClassicRebalance {
   }
 
   /**
+   * Starts the session timers of a group that was loaded or converted. A group without a leader was
+   * converted from a consumer group and has not completed a rebalance since, so it starts one.
+   */
+  public void resume(GroupStep step, ClassicGroup group) {
+    group.members().values().forEach(member -> step.restartSessionTimer(group, member));
+    if (group.is(State.STABLE) && group.leader().isEmpty()) {
+      startRebalance(step, group, GroupTrigger.of(GroupCause.PROTOCOL_CHANGED));
+    }
+  }
+
+  /**
    * Handles a classic group in which a member has joined, left or changed. Starts a rebalance, or
    * completes the current join phase if all members have now joined.
    */
@@ -53,10 +63,10 @@ public final class ClassicRebalance {
    * Starts a rebalance, in which all members must rejoin. A group that was empty first waits for
    * the initial rebalance delay.
    */
-  public void startRebalance(GroupStep step, ClassicGroup before, GroupTrigger trigger) {
+  private void startRebalance(GroupStep step, ClassicGroup before, GroupTrigger trigger) {
     step.history(before.id())
         .rebalanceStarted(before.generation(), before.is(State.COMPLETING), trigger);
-    ClassicGroup group = before.is(State.COMPLETING) ? withoutAssignments(step, before) : before;
+    ClassicGroup group = before.is(State.COMPLETING) ? refuseWaitingSyncs(step, before) : before;
     step.cancelTimer(new GroupTimer.Sync(group.id()));
     boolean first = group.is(State.EMPTY);
     group = group.withPendingSync(HashTreePSet.empty()).withState(State.PREPARING, step.nowMs());
@@ -75,15 +85,14 @@ public final class ClassicRebalance {
   }
 
   /**
-   * Clears all members' assignments, and fails their waiting SyncGroup requests with
-   * REBALANCE_IN_PROGRESS so that they rejoin.
+   * Fails the waiting SyncGroup requests with REBALANCE_IN_PROGRESS, so that their members rejoin.
+   * The members keep their last assignments, which cooperative members still read.
    */
-  private static ClassicGroup withoutAssignments(GroupStep step, ClassicGroup before) {
+  private static ClassicGroup refuseWaitingSyncs(GroupStep step, ClassicGroup before) {
     ClassicGroup group = before;
     for (ClassicMember member : before.members().values()) {
       step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
-      group =
-          group.with(member.withAssignment(Bytes.EMPTY).withSyncWaiter(ClassicMember.NO_WAITER));
+      group = group.with(member.withSyncWaiter(ClassicMember.NO_WAITER));
     }
     return group;
   }

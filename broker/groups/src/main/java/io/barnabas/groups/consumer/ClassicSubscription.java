@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.types.SchemaException;
@@ -24,23 +25,31 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param topics the names of the subscribed topics
  * @param owned the partitions that the consumer reports as its own
+ * @param generation the generation in which it owned them, or -1 if the client does not report one
  */
-record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
+record ClassicSubscription(Set<String> topics, List<TopicPartition> owned, int generation) {
   /**
-   * Parses the subscription in the first protocol's metadata. The result is empty if the metadata
-   * is not in the consumer protocol's format.
+   * Parses the subscription in a member's protocols. The result is empty if the first protocol's
+   * metadata is not in the consumer protocol's format. The owned partitions come from all
+   * protocols, because some clients report them only for a cooperative assignor.
    */
   static Optional<ClassicSubscription> of(List<Protocol> protocols) {
     if (protocols.isEmpty()) {
       return Optional.empty();
     }
+    List<Subscription> all = protocols.stream().flatMap(it -> parse(it).stream()).toList();
+    return parse(protocols.getFirst())
+        .map(first ->
+            new ClassicSubscription(
+                new TreeSet<>(first.topics()),
+                all.stream().flatMap(it -> it.ownedPartitions().stream()).toList(),
+                all.stream().mapToInt(it -> it.generationId().orElse(-1)).max().orElse(-1)));
+  }
+
+  private static Optional<Subscription> parse(Protocol protocol) {
     try {
-      var read =
-          ConsumerProtocol.deserializeSubscription(
-              ByteBuffer.wrap(protocols.getFirst().metadata().array()));
       return Optional.of(
-          new ClassicSubscription(
-              new TreeSet<>(read.topics()), List.copyOf(read.ownedPartitions())));
+          ConsumerProtocol.deserializeSubscription(ByteBuffer.wrap(protocol.metadata().array())));
     } catch (SchemaException | BufferUnderflowException e) {
       // The client uses a format of its own.
       return Optional.empty();

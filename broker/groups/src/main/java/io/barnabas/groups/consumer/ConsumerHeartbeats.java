@@ -1,24 +1,17 @@
 package io.barnabas.groups.consumer;
 
 import io.barnabas.groups.assignor.PartitionId;
-import io.barnabas.groups.epoch.CurrentAssignment;
-import io.barnabas.groups.epoch.CurrentAssignment.State;
 import io.barnabas.groups.epoch.EpochMember;
-import io.barnabas.groups.state.ClassicGroup;
-import io.barnabas.groups.state.ClassicMember;
 import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.groups.state.GroupStep;
 import io.barnabas.groups.state.GroupTimer;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.reports.groups.GroupCause;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
@@ -36,10 +29,12 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ConsumerHeartbeats {
   private final ConsumerLimits limits;
   private final ConsumerMembership members;
+  private final GroupUpgrade upgrade;
 
   public ConsumerHeartbeats(ConsumerLimits limits, ConsumerMembership members) {
     this.limits = limits;
     this.members = members;
+    upgrade = new GroupUpgrade(limits, members);
   }
 
   public ConsumerGroupHeartbeatResponseData decide(
@@ -88,9 +83,17 @@ public final class ConsumerHeartbeats {
     ConsumerGroupHeartbeatRequestData request = command.request();
     boolean joins = request.memberEpoch() == EpochMember.JOIN_EPOCH;
     String memberId = request.memberId().isEmpty() ? command.uniquePart() : request.memberId();
+    if (!joins && step.state().classic(request.groupId()).isPresent()) {
+      // The group became classic when this member was removed. The member joins again after this
+      // error, whereas GROUP_ID_NOT_FOUND is fatal for it.
+      throw ConsumerChecks.unknown(request.groupId(), memberId);
+    }
     ConsumerGroup group =
         members.findOrCreateGroup(
-            step, request.groupId(), joins, it -> upgradeIfAllowed(step, it, command.image()));
+            step,
+            request.groupId(),
+            joins,
+            it -> upgrade.upgradeIfAllowed(step, it, command.image()));
     ClusterImage image = group.newerImage(command.image());
     if (!group.members().containsKey(memberId)
         && joins
@@ -102,7 +105,9 @@ public final class ConsumerHeartbeats {
     }
     ConsumerMembership.Found found = members.find(step, group, request, memberId);
     ConsumerMember before = found.member();
-    ConsumerMember said = before.with(merged(before.metadata(), request, command.client()));
+    // A join has all fields, so a static member inherits none from its predecessor.
+    MemberMetadata known = joins ? MemberMetadata.NONE : before.metadata();
+    ConsumerMember said = before.with(merged(known, request, command.client()));
     ConsumerMembership.MetadataView seen =
         new ConsumerMembership.MetadataView(
             image,
@@ -200,70 +205,5 @@ public final class ConsumerHeartbeats {
                 .setTopicId(topic)
                 .setPartitions(numbers)));
     return new ConsumerGroupHeartbeatResponseData.Assignment().setTopicPartitions(topics);
-  }
-
-  // --- upgrading
-
-  /**
-   * Converts a classic group to a consumer group when the first member of the consumer protocol
-   * joins. The existing members keep their partitions and continue with the classic protocol.
-   *
-   * @return empty if the migration policy, the group's size or its members' protocols forbid the
-   *     upgrade
-   */
-  private Optional<ConsumerGroup> upgradeIfAllowed(
-      GroupStep step, ClassicGroup classic, ClusterImage image) {
-    boolean allAreConsumers =
-        classic.isConsumerGroup()
-            && classic.members().values().stream()
-                .allMatch(member -> ClassicSubscription.of(member.protocols()).isPresent());
-    if (!limits.migration().allowsUpgrade()
-        || !allAreConsumers
-        || classic.members().size() > limits.maxSize()) {
-      return Optional.empty();
-    }
-    return Optional.of(upgrade(step, classic, image));
-  }
-
-  private ConsumerGroup upgrade(GroupStep step, ClassicGroup classic, ClusterImage image) {
-    step.delete(classic.id());
-    int epoch = classic.generation();
-    ConsumerGroup group =
-        ConsumerGroup.empty(classic.id()).withEpoch(epoch).withAssignmentEpoch(epoch, 0);
-    Set<PartitionId> taken = new HashSet<>();
-    for (ClassicMember member : classic.members().values()) {
-      step.refuseJoin(member, member.id(), Errors.REBALANCE_IN_PROGRESS);
-      step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
-      SortedMap<PartitionId, Integer> assigned = new TreeMap<>();
-      for (PartitionId partition :
-          ClassicSubscription.parseAssignment(member.assignment(), image)) {
-        if (taken.add(partition)) {
-          assigned.put(partition, epoch);
-        }
-      }
-      ConsumerMember as =
-          new ConsumerMember(
-              member.id(),
-              metadata(member),
-              new CurrentAssignment<>(epoch, epoch, State.STABLE, assigned, new TreeMap<>()));
-      group = members.add(step, group, as, assigned.keySet());
-      step.setTimer(new GroupTimer.Session(group.id(), as.id()), member.sessionTimeoutMs());
-    }
-    group = group.withHash(ConsumerTargets.hash(group.topics(), image));
-    group = step.write(group, ConsumerRecords.FORMAT.groupEpochRecord(group));
-    return step.write(group, ConsumerRecords.FORMAT.assignmentEpochRecord(group));
-  }
-
-  private static MemberMetadata metadata(ClassicMember member) {
-    return new MemberMetadata(
-        member.instanceId(),
-        Optional.empty(),
-        member.clientId(),
-        member.clientHost(),
-        new TreeSet<>(ClassicSubscription.of(member.protocols()).orElseThrow().topics()),
-        Optional.empty(),
-        member.rebalanceTimeoutMs(),
-        Optional.empty(),
-        Optional.of(new MemberMetadata.Classic(member.sessionTimeoutMs(), member.protocols())));
   }
 }

@@ -57,7 +57,15 @@ public final class ConsumerMembership
    *     expression
    */
   record MetadataView(
-      ClusterImage image, Optional<RegexMatches> matches, Predicate<String> isVisible) {}
+      ClusterImage image, Optional<RegexMatches> matches, Predicate<String> isVisible) {
+    /**
+     * Returns the view of a classic member. It resolves patterns itself, so its ACLs must not
+     * filter the topics of other members' regular expressions.
+     */
+    static MetadataView ofClassicMember(ClusterImage image) {
+      return new MetadataView(image, Optional.empty(), _ -> true);
+    }
+  }
 
   @Override
   protected ToIntFunction<ConsumerMember> sessionTimeoutsMs(
@@ -81,7 +89,9 @@ public final class ConsumerMembership
       String memberId) {
     boolean joins = request.memberEpoch() == EpochMember.JOIN_EPOCH;
     String instanceId = request.instanceId();
-    if (instanceId != null && !joins) {
+    if (joins) {
+      checkInstanceUnchanged(group, memberId, Optional.ofNullable(instanceId));
+    } else if (instanceId != null) {
       ConsumerMember member = ConsumerChecks.requireStaticMember(group, instanceId, memberId);
       ConsumerChecks.checkEpoch(member, request);
       return new Found(group, member);
@@ -219,6 +229,22 @@ public final class ConsumerMembership
     return group.needsTargets() && !waits
         ? storeTargetAssignment(step, group, targets.compute(group, image), step.nowMs())
         : group;
+  }
+
+  /**
+   * Updates the group's epoch and target assignment on a classic member's heartbeat. A classic
+   * member of a consumer group has no leader that would notice new partitions.
+   */
+  ConsumerGroup followTopics(
+      GroupStep step, ConsumerGroup before, ConsumerMember member, ClusterImage now) {
+    ClusterImage image = before.newerImage(now);
+    // A member with a regular expression updates the topics itself, filtered by its ACLs.
+    ConsumerGroup group =
+        before.regexes().isEmpty()
+            ? update(step, before, member, member, MetadataView.ofClassicMember(image), null)
+            : before;
+    return updateTargetAssignment(
+        step, group, ConsumerSettings.of(image, group.id(), limits), image);
   }
 
   /**

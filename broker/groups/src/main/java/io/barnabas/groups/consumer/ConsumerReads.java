@@ -56,7 +56,7 @@ public final class ConsumerReads {
         .setClientHost(said.clientHost())
         .setSubscribedTopicNames(new ArrayList<>(said.topics()))
         .setSubscribedTopicRegex(said.regex().orElse(null))
-        .setAssignment(assignment(member.current().assigned().keySet(), image))
+        .setAssignment(assignment(member.current().held(), image))
         .setTargetAssignment(assignment(group.targetOf(member.id()), image))
         .setMemberType(member.isClassic() ? CLASSIC_MEMBER : CONSUMER_MEMBER);
   }

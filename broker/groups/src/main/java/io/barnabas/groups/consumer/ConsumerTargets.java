@@ -9,7 +9,8 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedMap;
@@ -27,27 +28,19 @@ final class ConsumerTargets {
   }
 
   /**
-   * Returns the server-side assignor that most members request, or the first configured assignor if
-   * none is requested.
+   * Returns the server-side assignor that most members request. Of several with equally many
+   * requests, it returns the one that is configured first.
    */
   Assignor assignor(ConsumerGroup group) {
-    Map<String, Integer> votes = new HashMap<>();
-    group
-        .members()
-        .values()
-        .forEach(member ->
-            member
-                .metadata()
-                .assignor()
-                .filter(limits.assignors()::contains)
-                .ifPresent(name -> votes.merge(name, 1, Integer::sum)));
-    String chosen =
-        votes.entrySet().stream()
-            .max(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry::getKey))
-            .map(Map.Entry::getKey)
-            .orElse(limits.assignors().getFirst());
-    return Assignor.named(chosen)
-        .orElseThrow(() -> new IllegalStateException("no such assignor: " + chosen));
+    List<String> votes =
+        group.members().values().stream().flatMap(it -> it.metadata().assignor().stream()).toList();
+    String chosen = limits.assignors().getFirst();
+    for (String name : limits.assignors()) {
+      if (Collections.frequency(votes, name) > Collections.frequency(votes, chosen)) {
+        chosen = name;
+      }
+    }
+    return Assignor.named(chosen).orElseThrow();
   }
 
   /** Computes the target partitions of each member, by member ID. */

@@ -2,13 +2,11 @@ package io.barnabas.groups.consumer;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.groups.classic.ClassicRebalance;
-import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.ClassicGroup.State;
 import io.barnabas.groups.state.ClassicMember;
 import io.barnabas.groups.state.GroupLimits;
 import io.barnabas.groups.state.GroupStep;
-import io.barnabas.reports.groups.GroupCause;
 import java.util.Optional;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PSortedMap;
@@ -31,8 +29,8 @@ public final class GroupDowngrade {
 
   /**
    * Returns whether a consumer group should be converted to a classic group now: all its members
-   * are classic, and the policy allows it. After a load this waits until a join has given the group
-   * a metadata image, because classic assignments need topic names.
+   * are classic, and the policy allows it. After a load this waits until a member's request has
+   * given the group a metadata image, because classic assignments need topic names.
    */
   public boolean isDue(ConsumerGroup group) {
     return consumers.migration().allowsDowngrade()
@@ -42,16 +40,16 @@ public final class GroupDowngrade {
         && group.members().values().stream().allMatch(ConsumerMember::isClassic);
   }
 
-  /** Converts the consumer group to a classic group, and starts a rebalance. */
+  /**
+   * Converts the consumer group to a classic group, and starts a rebalance. The stored group has no
+   * leader, which tells a later coordinator that the rebalance is still due.
+   */
   public void downgradeToClassic(GroupStep step, ConsumerGroup group) {
     ClassicGroup classic = classic(step, group);
     step.delete(group.id());
     step.store(classic);
-    for (ClassicMember member : classic.members().values()) {
-      step.cancelDeadlines(group.id(), member.id());
-      step.restartSessionTimer(classic, member);
-    }
-    rebalance.startRebalance(step, classic, GroupTrigger.of(GroupCause.PROTOCOL_CHANGED));
+    classic.members().keySet().forEach(member -> step.cancelDeadlines(group.id(), member));
+    rebalance.resume(step, classic);
   }
 
   private static ClassicGroup classic(GroupStep step, ConsumerGroup group) {
@@ -66,7 +64,7 @@ public final class GroupDowngrade {
             Optional.of(ConsumerGroup.TYPE),
             group.epoch(),
             Optional.empty(),
-            members.keySet().stream().findFirst(),
+            Optional.empty(),
             members,
             HashTreePSet.empty(),
             HashTreePSet.empty(),

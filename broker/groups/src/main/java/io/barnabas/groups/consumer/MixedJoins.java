@@ -125,10 +125,7 @@ public final class MixedJoins {
     List<Protocol> protocols = protocols(request);
     ClassicSubscription subscription = ClassicSubscription.of(protocols).orElseThrow();
     ConsumerMember says = was.with(metadata(request, command.client(), protocols, subscription));
-    // A classic member resolves patterns itself, so its ACLs must not filter the topics of other
-    // members' regular expressions.
-    ConsumerMembership.MetadataView seen =
-        new ConsumerMembership.MetadataView(image, Optional.empty(), topic -> true);
+    ConsumerMembership.MetadataView seen = ConsumerMembership.MetadataView.ofClassicMember(image);
     ConsumerGroup group = members.update(step, before, was, says, seen, request.reason());
     group =
         members.updateTargetAssignment(

@@ -52,9 +52,11 @@ public final class MixedMembers {
     ConsumerMember member = group.member(request.memberId()).orElseThrow();
     MemberMetadata.Classic classic = member.metadata().classic().orElseThrow();
     List<Protocol> protocols = classic.protocols();
-    String protocol = protocols.getFirst().name();
-    if (differs(request.protocolType(), ConsumerGroup.TYPE)
-        || differs(request.protocolName(), protocol)) {
+    // Any assignor is accepted, because the coordinator assigns. A member that joined before the
+    // group was converted names the classic group's choice.
+    String protocol =
+        Objects.requireNonNullElse(request.protocolName(), protocols.getFirst().name());
+    if (request.protocolType() != null && !request.protocolType().equals(ConsumerGroup.TYPE)) {
       refusal = Errors.INCONSISTENT_GROUP_PROTOCOL;
       // A member is not told to rejoin while the next target assignment is pending: its old
       // assignment is still valid, and it would rejoin in a loop.
@@ -81,10 +83,6 @@ public final class MixedMembers {
     step.respond(waiter, response);
   }
 
-  private static boolean differs(@Nullable String said, String is) {
-    return said != null && !said.equals(is);
-  }
-
   private static Errors check(
       ConsumerGroup group, String memberId, @Nullable String instanceId, int generation) {
     Optional<ConsumerMember> member =
@@ -106,13 +104,17 @@ public final class MixedMembers {
   // --- heartbeats
 
   public void heartbeat(
-      GroupStep step, ConsumerGroup group, HeartbeatRequestData request, long waiter) {
+      GroupStep step,
+      ConsumerGroup group,
+      HeartbeatRequestData request,
+      ClusterImage image,
+      long waiter) {
     Errors response =
         check(group, request.memberId(), request.groupInstanceId(), request.generationId());
     if (response == Errors.NONE) {
       ConsumerMember member = group.member(request.memberId()).orElseThrow();
       restartSessionTimer(step, group, member);
-      if (hasToJoin(group, member)) {
+      if (hasToJoin(members.followTopics(step, group, member, image), member)) {
         response = Errors.REBALANCE_IN_PROGRESS;
         step.setTimerIfAbsent(
             new GroupTimer.Rejoin(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());

@@ -67,6 +67,13 @@ public record CurrentAssignment<W>(
     return assigned.containsKey(work) || revoking.containsKey(work);
   }
 
+  /** Returns the partitions or tasks that are assigned to the member or still being revoked. */
+  public Set<W> held() {
+    Set<W> held = new TreeSet<>(assigned.keySet());
+    held.addAll(revoking.keySet());
+    return held;
+  }
+
   /**
    * Returns the epoch in which the partition or task was assigned to the member, or empty if the
    * member does not hold it.

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 
 /**
  * The membership changes that all types of {@link EpochGroup} share: replacing, removing and timing
@@ -71,6 +72,18 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
         .orElseThrow(() -> new GroupIdNotFoundException("Group " + id + " " + message));
   }
 
+  /**
+   * Checks that a joining member whose ID the group knows has the same instance ID as before.
+   * Otherwise two members could become one, and the partitions or tasks of one would have no owner.
+   */
+  protected void checkInstanceUnchanged(G group, String memberId, Optional<String> instanceId) {
+    if (group.member(memberId).filter(it -> !it.instanceId().equals(instanceId)).isPresent()) {
+      throw new InvalidRequestException(
+          "The member %s cannot change its instance ID: join with a new member ID."
+              .formatted(memberId));
+    }
+  }
+
   /** Stores a member with its metadata, its target and its assignment. */
   public G add(GroupStep step, G before, M member, Set<W> target) {
     G group = before.with(member).withTarget(member.id(), target);
@@ -94,7 +107,7 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
 
   // --- targets
 
-  protected G beginEpoch(GroupStep step, G before, GroupTrigger trigger) {
+  public G beginEpoch(GroupStep step, G before, GroupTrigger trigger) {
     G group = before.withEpoch(before.epoch() + 1);
     step.history(group.id()).epochBumped(group.epoch(), trigger);
     return step.write(group, records.groupEpochRecord(group));
@@ -200,10 +213,10 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   // --- timers
 
   /**
-   * Starts the members' session and revocation timers after the coordinator has loaded the group.
-   * Does nothing for a group of another type.
+   * Starts the members' session and revocation timers after the coordinator has loaded or converted
+   * the group. Does nothing for a group of another type.
    */
-  public void startTimersAfterLoad(GroupStep step, String id, ClusterImage image) {
+  public void startTimers(GroupStep step, String id, ClusterImage image) {
     records.find(step.state(), id).ifPresent(group -> setTimers(step, group, image));
   }
 

@@ -182,9 +182,9 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     GroupStep step = new GroupStep(withHistoryLimits(state, image), nowMs);
     for (Group group : state.groups().values()) {
       if (group instanceof ClassicGroup classic) {
-        classic.members().values().forEach(member -> step.restartSessionTimer(classic, member));
+        rebalance.resume(step, classic);
       }
-      memberships.forEach(each -> each.startTimersAfterLoad(step, group.id(), image));
+      memberships.forEach(each -> each.startTimers(step, group.id(), image));
     }
     step.setTimer(new GroupTimer.Expiry(), limits.expiryIntervalMs());
     DeletedTopics.scheduleCleanupAfterLoad(step, image);
@@ -219,7 +219,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
           state
               .group(beat.request().groupId(), ConsumerGroup.class)
               .ifPresentOrElse(
-                  group -> mixedMembers.heartbeat(step, group, beat.request(), waiter),
+                  group -> mixedMembers.heartbeat(step, group, beat.request(), image, waiter),
                   () -> members.heartbeat(step, beat.request(), waiter));
       case GroupCommand.ConsumerHeartbeat beat -> {
         return step.decideHeartbeat(
@@ -276,7 +276,6 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       step.respond(waiter, GroupStep.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
       return;
     }
-    other.ifPresent(_ -> step.delete(id));
     joining.decide(step, join, waiter);
   }
 

@@ -41,7 +41,8 @@ import org.pcollections.TreePMap;
  *     members
  * @param generation the generation ID, which rises with each rebalance
  * @param protocol the protocol chosen from those of the members
- * @param leader the ID of the member that computes the assignment
+ * @param leader the ID of the member that computes the assignment; empty in a group that was
+ *     converted from a consumer group, until it rebalances
  * @param members the members by member ID
  * @param pendingJoin the IDs given to new members that have not yet joined with them
  * @param pendingSync the IDs of the members that have not yet sent SyncGroup
@@ -147,6 +148,25 @@ public record ClassicGroup(
       }
     }
     return Optional.of(topics);
+  }
+
+  /**
+   * Returns whether a consumer reported partitions that its assignment lacks. In a cooperative
+   * rebalance, these partitions have no owner until that consumer joins again.
+   */
+  public boolean isRevoking(ClassicMember member) {
+    if (!isConsumerGroup()) {
+      return false;
+    }
+    try {
+      ByteBuffer assignment = ByteBuffer.wrap(member.assignment().array());
+      ByteBuffer subscription = ByteBuffer.wrap(metadataOf(member).array());
+      return !new HashSet<>(ConsumerProtocol.deserializeAssignment(assignment).partitions())
+          .containsAll(ConsumerProtocol.deserializeSubscription(subscription).ownedPartitions());
+    } catch (SchemaException e) {
+      // The client uses a format of its own, so its partitions are unknown.
+      return false;
+    }
   }
 
   @Override

@@ -101,6 +101,7 @@ public final class GroupBytes {
     return switch (command) {
       case GroupCommand.Join join -> growth(join.request().groupId(), before, after);
       case GroupCommand.Sync sync -> growth(sync.request().groupId(), before, after);
+      case GroupCommand.Heartbeat beat -> growth(beat.request().groupId(), before, after);
       case GroupCommand.Commit commit -> growth(commit.request().groupId(), before, after);
       case GroupCommand.ConsumerHeartbeat beat when beat.request().memberEpoch() >= 0 ->
           growth(beat.request().groupId(), before, after);
@@ -111,7 +112,6 @@ public final class GroupBytes {
           other.growingGroup().map(id -> growth(id, before, after)).orElse(HeapGrowth.NONE);
       case GroupCommand.ConsumerHeartbeat _,
           GroupCommand.StreamsHeartbeat _,
-          GroupCommand.Heartbeat _,
           GroupCommand.Leave _,
           GroupCommand.DeleteOffsets _,
           GroupCommand.DeleteGroup _ ->

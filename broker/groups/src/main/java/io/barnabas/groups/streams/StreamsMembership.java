@@ -71,6 +71,7 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
    */
   StreamsGroup admit(GroupStep step, StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
     String id = request.memberId();
+    checkInstanceUnchanged(group, id, Optional.ofNullable(request.instanceId()));
     Optional<StreamsMember> before =
         Optional.ofNullable(request.instanceId())
             .flatMap(group::staticMember)
@@ -82,7 +83,7 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
       }
       return group;
     }
-    if (before.get().epoch() != EpochMember.STATIC_LEAVE_EPOCH || group.member(id).isPresent()) {
+    if (before.get().epoch() != EpochMember.STATIC_LEAVE_EPOCH) {
       throw new UnreleasedInstanceIdException(
           "The member %s still has the instance id %s."
               .formatted(before.get().id(), request.instanceId()));

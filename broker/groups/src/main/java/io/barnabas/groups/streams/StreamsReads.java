@@ -97,7 +97,7 @@ public final class StreamsReads {
                 .map(at -> new Endpoint().setHost(at.host()).setPort(at.port()))
                 .orElse(null))
         .setClientTags(pairs(said.tags()))
-        .setAssignment(assignment(member.current().assigned().keySet()))
+        .setAssignment(assignment(member.current().held()))
         .setTargetAssignment(assignment(group.targetOf(member.id())));
   }
 

@@ -319,4 +319,25 @@ class ClassicGroupTest {
     driver.advance(200_000);
     assertThat(driver.state().ids()).isEmpty();
   }
+
+  @Test
+  void aRebalanceDoesNotWaitForANewcomerThatAFullGroupHasRefused() {
+    String[] two = twoMembers();
+    String late = joined(driver.ask(commands.join("", null, "range"))).memberId();
+    long third = join("range");
+    rejoin(two[0], null);
+    rejoin(two[1], null);
+    assertThat(errorOfJoin(rejoin(late, null))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+    assertThat(errorOfJoin(third)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aRebalanceDoesNotWaitForAMemberThatAFullGroupHasRefused() {
+    String[] two = twoMembers();
+    long third = join("range");
+    join("range");
+    rejoin(two[0], null);
+    assertThat(errorOfJoin(rejoin(two[1], null))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+    assertThat(errorOfJoin(third)).isEqualTo(Errors.NONE);
+  }
 }

@@ -583,4 +583,50 @@ class ConsumerGroupTest {
     assertThat(member.ask(first("2", 1), image).errorCode())
         .isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
   }
+
+  @Test
+  void aStaticMemberThatReturnsKeepsNothingOfItsOldSubscription() {
+    image = Topics.with(image, "b", 1);
+    SimulatedConsumer old = new SimulatedConsumer(driver, "1", "one").matching("b");
+    turn(old.assignedBy("range"));
+    old.leave(image);
+    SimulatedConsumer returned = new SimulatedConsumer(driver, "2", "one").reading("a");
+    turn(returned);
+    assertThat(returned.owned()).isEqualTo(of("a", 0, 1, 2, 3));
+    assertThat(driver.consumers(GROUP).member("2").orElseThrow().metadata().assignor()).isEmpty();
+  }
+
+  @Test
+  void aPartitionIsDescribedAsItsOwnersUntilItIsRevoked() {
+    SimulatedConsumer first = consumer("1");
+    turn(first, consumer("2"));
+    first.heartbeat(image, false);
+    var described =
+        ConsumerReads.describe(driver.state(), GROUP, image, MachineDriver.CONSUMERS).orElseThrow();
+    assertThat(
+            described.members().getFirst().assignment().topicPartitions().getFirst().partitions())
+        .containsExactly(0, 1, 2, 3);
+  }
+
+  @Test
+  void aMemberCannotJoinAgainAsAnotherInstance() {
+    SimulatedConsumer away = new SimulatedConsumer(driver, "1", "one").reading("a");
+    turn(away, consumer("2"));
+    away.leave(image);
+    SimulatedConsumer same = new SimulatedConsumer(driver, "2", "one").reading("a");
+    assertThat(same.ask(same.request(), image).errorCode())
+        .isEqualTo(Errors.INVALID_REQUEST.code());
+    assertThat(driver.consumers(GROUP).members()).containsOnlyKeys("1", "2");
+  }
+
+  @Test
+  void theOrderOfTheConfiguredAssignorsBreaksATie() {
+    turn(consumer("1").assignedBy("uniform"), consumer("2").assignedBy("range"));
+    for (List<String> order : List.of(List.of("range", "uniform"), List.of("uniform", "range"))) {
+      ConsumerLimits limits =
+          new ConsumerLimits(1, 1, 1, 1, 1, 1, 0, 2, order, ConsumerLimits.Migration.DISABLED, 1);
+      assertThat(new ConsumerTargets(limits).assignor(driver.consumers(GROUP)).name())
+          .isEqualTo(order.getFirst());
+    }
+  }
 }

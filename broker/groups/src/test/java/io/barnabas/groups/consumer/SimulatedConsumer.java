@@ -128,7 +128,7 @@ public final class SimulatedConsumer {
     saysAll = true;
   }
 
-  private ConsumerGroupHeartbeatRequestData request() {
+  ConsumerGroupHeartbeatRequestData request() {
     ConsumerGroupHeartbeatRequestData request =
         new ConsumerGroupHeartbeatRequestData()
             .setGroupId(Commands.GROUP)

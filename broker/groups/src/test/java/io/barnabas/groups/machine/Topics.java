@@ -26,14 +26,25 @@ public final class Topics {
     } else {
       there = image.topicByName(name).get().partitions().size();
     }
+    Uuid id = changed.topicByName(name).orElseThrow().id();
     for (int i = there; i < partitions; i++) {
       PartitionImage partition = new PartitionImage(List.of(1), List.of(1), 1, 0, 0);
-      changed = changed.apply(List.of(new MetadataRecord.PartitionAdded(id(name), i, partition)));
+      changed = changed.apply(List.of(new MetadataRecord.PartitionAdded(id, i, partition)));
     }
     return changed;
   }
 
+  /** With a new topic in place of the one that has this name. */
+  public static ClusterImage createdAgain(
+      ClusterImage image, String name, Uuid id, int partitions) {
+    return with(
+        without(image, name).apply(List.of(new MetadataRecord.TopicCreated(name, id))),
+        name,
+        partitions);
+  }
+
   public static ClusterImage without(ClusterImage image, String name) {
-    return image.apply(List.of(new MetadataRecord.TopicDeleted(id(name))));
+    Uuid id = image.topicByName(name).orElseThrow().id();
+    return image.apply(List.of(new MetadataRecord.TopicDeleted(id)));
   }
 }

@@ -336,4 +336,36 @@ class StreamsGroupTest {
     assertThat(errorOf(join("b", READER))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
     assertThat(errorOf(join("a0", READER))).isEqualTo(Errors.NONE);
   }
+
+  @Test
+  void aTaskIsDescribedAsItsOwnersUntilItIsRevoked() {
+    int epoch = start(join("a", READER));
+    send(join("b", READER));
+    assertThat(tasks(send(heartbeat("a", epoch))).orElseThrow()).hasSize(1);
+    var described = StreamsReads.describe(driver.state(), GROUP, Topics.NONE).orElseThrow();
+    assertThat(described.members().getFirst().assignment().activeTasks().getFirst().partitions())
+        .containsExactly(0, 1);
+  }
+
+  @Test
+  void aMemberCannotJoinAgainAsAnotherInstance() {
+    send(join("a", READER).setInstanceId("one"));
+    assertThat(errorOf(join("a", READER).setInstanceId("one"))).isEqualTo(Errors.NONE);
+    assertThat(errorOf(join("a", READER).setInstanceId("two"))).isEqualTo(Errors.INVALID_REQUEST);
+  }
+
+  @Test
+  void aStaticMemberThatReturnsWithoutARackHasNone() {
+    send(join("a", READER).setInstanceId("one").setRackId("east"));
+    send(heartbeat("a", -2).setInstanceId("one"));
+    send(join("b", READER).setInstanceId("one"));
+    assertThat(group().member("b").orElseThrow().metadata().rackId()).isEmpty();
+  }
+
+  @Test
+  void aMemberWithAnEndpointMayJoinBeforeItsTopicsExist() {
+    Endpoint endpoint = new Endpoint().setHost("host").setPort(80);
+    assertThat(statuses(send(join("a", reading("0", "missing")).setUserEndpoint(endpoint))))
+        .contains(Status.MISSING_SOURCE_TOPICS);
+  }
 }

@@ -28,7 +28,7 @@ public enum GroupCause {
   STANDBYS_CHANGED,
   /** A streams application started with another topology. */
   TOPOLOGY_CHANGED,
-  /** The last member of the consumer protocol left a group that has classic members. */
+  /** The group was converted from the classic to the consumer protocol, or back. */
   PROTOCOL_CHANGED,
   /** A rebalance completed: every member has its assignment. */
   REBALANCE_COMPLETED,

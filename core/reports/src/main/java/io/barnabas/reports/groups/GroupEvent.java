@@ -179,7 +179,10 @@ public record GroupEvent(
       case PARTITIONS_INITIALIZED -> "New share partitions were initialized";
       case STANDBYS_CHANGED -> "The number of standby replicas changed";
       case TOPOLOGY_CHANGED -> "Removing member %s, whose topology was replaced".formatted(name);
-      case PROTOCOL_CHANGED -> "Only members of the classic protocol are left";
+      case PROTOCOL_CHANGED ->
+          kind == Kind.EPOCH_BUMPED
+              ? "The group was converted to the consumer protocol with an outdated assignment"
+              : "Only members of the classic protocol are left";
       case REBALANCE_COMPLETED -> "Every member has its assignment";
       case OFFSETS_RESET -> ofOffsets("were reset by " + name);
       case START_OFFSETS_RESET -> ofOffsets("start", "were reset by " + name, Offset::destination);

@@ -1,8 +1,10 @@
 package io.barnabas.clusters.simulation.groups;
 
+import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Asked;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +31,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A member of a group that speaks the classic protocol, with an eager assignor: it gives all up
- * before it joins again.
+ * A member of a group that speaks the classic protocol. An eager member revokes all partitions
+ * before it joins again. A cooperative one keeps them, and takes its time to revoke those that its
+ * next assignment lacks.
  */
 final class ClassicGroupMember extends GroupMember {
-  private static final String PROTOCOL = "shares";
+  /** An eager member prefers the first of these assignors, and a cooperative member the second. */
+  private static final List<String> PROTOCOLS = List.of("eager", "cooperative");
+
+  static final int MAX_REVOCATION_MS = 400;
   private static final String TYPE = "consumer";
   private static final int NOT_IN = -1;
 
@@ -43,6 +49,11 @@ final class ClassicGroupMember extends GroupMember {
   private String id = "";
   private int generation = NOT_IN;
 
+  /** The generation in which it last got an assignment. */
+  private int ownedGeneration = NOT_IN;
+
+  private boolean isCooperative;
+  private boolean isRevoking;
   private boolean isLeader;
 
   /**
@@ -51,18 +62,32 @@ final class ClassicGroupMember extends GroupMember {
    */
   private int assigned;
 
-  ClassicGroupMember(Groups run, String name, String group, boolean isStatic) {
-    super(run, name, group, isStatic);
+  ClassicGroupMember(Groups run, Client client, String group, boolean isStatic) {
+    super(run, client, group, isStatic);
   }
 
   @Override
   void begin() {
     id = "";
+    isCooperative = client().below(3) > 0;
+    rejoinWithNothing();
+  }
+
+  /** Whether it still reads partitions that its assignment lacks. */
+  boolean isRevoking() {
+    return isRevoking;
+  }
+
+  private void rejoinWithNothing() {
+    loseAll();
+    ownedGeneration = NOT_IN;
     rejoin();
   }
 
   private void rejoin() {
-    loseAll();
+    if (!isCooperative) {
+      loseAll();
+    }
     generation = NOT_IN;
     hurry();
   }
@@ -102,9 +127,10 @@ final class ClassicGroupMember extends GroupMember {
       }
       case UNKNOWN_MEMBER_ID -> {
         id = "";
-        rejoin();
+        rejoinWithNothing();
       }
-      case REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION -> rejoin();
+      case ILLEGAL_GENERATION -> rejoinWithNothing();
+      case REBALANCE_IN_PROGRESS -> rejoin();
       case FENCED_INSTANCE_ID -> end();
       default -> {
         if (!isLost(error)) {
@@ -118,11 +144,21 @@ final class ClassicGroupMember extends GroupMember {
   // --- joining
 
   private void join(int node) {
-    ByteBuffer subscription =
-        ConsumerProtocol.serializeSubscription(new Subscription(cluster().subscribed()));
+    List<TopicPartition> owned =
+        held().stream().sorted(Comparator.comparing(TopicPartition::toString)).toList();
+    byte[] subscription =
+        Utils.toArray(
+            ConsumerProtocol.serializeSubscription(
+                new Subscription(
+                    cluster().subscribed(),
+                    null,
+                    new ArrayList<>(owned),
+                    ownedGeneration,
+                    Optional.empty())));
     JoinGroupRequestProtocolCollection protocols = new JoinGroupRequestProtocolCollection();
-    protocols.add(
-        new JoinGroupRequestProtocol().setName(PROTOCOL).setMetadata(Utils.toArray(subscription)));
+    for (String name : isCooperative ? PROTOCOLS.reversed() : PROTOCOLS) {
+      protocols.add(new JoinGroupRequestProtocol().setName(name).setMetadata(subscription));
+    }
     JoinGroupRequestData request =
         new JoinGroupRequestData()
             .setGroupId(group())
@@ -175,11 +211,25 @@ final class ClassicGroupMember extends GroupMember {
       generation = joined.generationId();
       isLeader = joined.leader().equals(id);
       assigned = leads ? partitions.size() : assigned;
+      ownedGeneration = generation;
       hasGivenUp();
-      has(partitions(data), asked);
+      take(partitions(data), asked);
     }
   }
 
+  private void take(Set<TopicPartition> assignment, Asked asked) {
+    isRevoking = !assignment.containsAll(held());
+    if (isRevoking) {
+      client().sleep(client().below(MAX_REVOCATION_MS));
+    }
+    has(assignment, asked);
+    if (isRevoking) {
+      isRevoking = false;
+      rejoin();
+    }
+  }
+
+  /** Deals the partitions out in turn, but for those that another member has to revoke first. */
   private static List<SyncGroupRequestAssignment> shares(
       List<JoinGroupResponseMember> members, List<TopicPartition> partitions) {
     List<SyncGroupRequestAssignment> shares = new ArrayList<>();
@@ -187,6 +237,14 @@ final class ClassicGroupMember extends GroupMember {
       List<TopicPartition> share = new ArrayList<>();
       for (int j = i; j < partitions.size(); j += members.size()) {
         share.add(partitions.get(j));
+      }
+      for (int other = 0; other < members.size(); other++) {
+        if (other != i) {
+          share.removeAll(
+              ConsumerProtocol.deserializeSubscription(
+                      ByteBuffer.wrap(members.get(other).metadata()))
+                  .ownedPartitions());
+        }
       }
       shares.add(
           new SyncGroupRequestAssignment()

@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.groups;
 
+import io.barnabas.clusters.simulation.Client;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,8 @@ final class ConsumerGroupMember extends HeartbeatMember {
   private final boolean byExpression;
 
   ConsumerGroupMember(
-      Groups run, String name, String group, boolean isStatic, boolean byExpression) {
-    super(run, name, group, isStatic, ApiKeys.CONSUMER_GROUP_HEARTBEAT);
+      Groups run, Client client, String group, boolean isStatic, boolean byExpression) {
+    super(run, client, group, isStatic, ApiKeys.CONSUMER_GROUP_HEARTBEAT);
     this.byExpression = byExpression;
   }
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * what he has, and leaves, or is gone without a word, or does nothing for a while and goes on as if
  * no time had passed. In peace he stays. What the protocols have in common.
  */
-abstract class GroupMember implements Runnable {
+abstract class GroupMember {
   static final int SESSION_MS = 1_500;
   static final int REBALANCE_MS = 1_000;
   private static final int BEAT_MS = 250;
@@ -87,30 +87,26 @@ abstract class GroupMember implements Runnable {
   /** Whether a coordinator may wait for it to give something up since before it was heard last. */
   private boolean isAwaited;
 
-  GroupMember(Groups run, String name, String group, boolean isStatic) {
+  GroupMember(Groups run, Client client, String group, boolean isStatic) {
     this.run = run;
     simulation = run.simulation();
     this.group = group;
-    client = new Client(simulation, name);
-    instance = isStatic ? "i-" + name : null;
+    this.client = client;
+    instance = isStatic ? "i-" + client.name() : null;
   }
 
   // --- its life
 
-  @Override
-  public final void run() {
-    try (client) {
-      while (!simulation.isOver()) {
-        lives++;
-        ended = false;
-        begin();
-        while (!simulation.isOver() && !ended) {
-          step();
-          client.sleep(client.below(60));
-        }
-        loseAll();
-      }
+  /** Joins as a new member, and works until that member stops or the simulation is over. */
+  final void live() {
+    lives++;
+    ended = false;
+    begin();
+    while (!simulation.isOver() && !ended) {
+      step();
+      client.sleep(client.below(60));
     }
+    loseAll();
   }
 
   private void step() {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -63,7 +64,7 @@ public final class Groups implements SimulatedFeature {
     CLASSIC,
     CONSUMER,
     STREAMS,
-    /** The classic and the consumer protocol. */
+    /** The classic and the consumer protocol, between which members change when they restart. */
     BOTH
   }
 
@@ -75,6 +76,9 @@ public final class Groups implements SimulatedFeature {
   private final List<GroupMember> members = new ArrayList<>();
   private final Set<Loaded> loaded = new HashSet<>();
   private int aimedFaults;
+
+  /** The protocol with which the members of a mixed group restart; empty if chance decides. */
+  private Optional<Protocols> forcedProtocol = Optional.empty();
 
   /** A coordinator of a group that has loaded it. */
   private record Loaded(String group, int node, int leaderEpoch) {}
@@ -101,32 +105,84 @@ public final class Groups implements SimulatedFeature {
   @Override
   public void start() {
     for (int i = 0; i < MEMBERS; i++) {
+      Client client = new Client(run, name + i);
       boolean isStatic = run.below(3) == 0;
-      boolean speaksConsumer =
-          protocols == Protocols.CONSUMER
-              || (protocols == Protocols.BOTH && (i == 0 || (i == 2 && run.below(2) == 0)));
-      GroupMember member =
-          speaksConsumer
-              ? new ConsumerGroupMember(this, name + i, name, isStatic, run.below(3) == 0)
-              : protocols == Protocols.STREAMS
-                  ? new StreamsGroupMember(this, name + i, name, isStatic)
-                  : new ClassicGroupMember(this, name + i, name, isStatic);
-      members.add(member);
-      run.startClient(name + i, member);
+      List<GroupMember> kinds = kindsOfMember(client, isStatic, run.below(3) == 0);
+      int index = members.size();
+      members.add(kinds.getFirst());
+      run.startClient(client.name(), () -> runApplication(index, client, kinds));
+    }
+  }
+
+  /** Returns a member for each protocol that an application may use, the classic one first. */
+  private List<GroupMember> kindsOfMember(Client client, boolean isStatic, boolean byExpression) {
+    GroupMember classic = new ClassicGroupMember(this, client, name, isStatic);
+    GroupMember consumer = new ConsumerGroupMember(this, client, name, isStatic, byExpression);
+    return switch (protocols) {
+      case CLASSIC -> List.of(classic);
+      case CONSUMER -> List.of(consumer);
+      case STREAMS -> List.of(new StreamsGroupMember(this, client, name, isStatic));
+      case BOTH -> List.of(classic, consumer);
+    };
+  }
+
+  /** Starts an application's member again and again, each time with one of its protocols. */
+  private void runApplication(int index, Client client, List<GroupMember> kinds) {
+    try (client) {
+      while (!run.isOver()) {
+        boolean isClassic =
+            forcedProtocol.map(Protocols.CLASSIC::equals).orElseGet(() -> client.below(5) < 3);
+        members.set(index, isClassic ? kinds.getFirst() : kinds.getLast());
+        members.get(index).live();
+      }
     }
   }
 
   @Override
   public List<Action> actions() {
-    return List.of(
-        Action.fault("pause a member", 25, this::pauseMember),
-        Action.fault("crash a group's coordinator", 30, this::crashCoordinator),
-        Action.fault("starve a group's followers", 12, () -> whenSettled(this::starveFollowers)),
-        Action.fault(
-            "replace members as their coordinator moves",
-            12,
-            () -> whenSettled(this::replaceMembers)),
-        Action.ofOperator("look at a group", 20, it -> look(it.client(), it.client().anyNode())));
+    List<Action> actions =
+        new ArrayList<>(
+            List.of(
+                Action.fault("pause a member", 25, this::pauseMember),
+                Action.fault("crash a group's coordinator", 30, this::crashCoordinator),
+                Action.fault(
+                    "starve a group's followers", 12, () -> whenSettled(this::starveFollowers)),
+                Action.fault(
+                    "replace members as their coordinator moves",
+                    12,
+                    () -> whenSettled(this::replaceMembers)),
+                Action.ofOperator(
+                    "look at a group", 20, it -> look(it.client(), it.client().anyNode()))));
+    if (protocols == Protocols.BOTH) {
+      actions.add(
+          Action.fault(
+              "convert a group while a member revokes",
+              40,
+              () -> whenSettled(this::convertWhileRevoking)));
+    }
+    return actions;
+  }
+
+  /**
+   * Restarts members with the classic protocol, and one with the consumer protocol as soon as a
+   * cooperative member revokes partitions in the resulting rebalance.
+   */
+  private boolean convertWhileRevoking() {
+    forcedProtocol = Optional.of(Protocols.CLASSIC);
+    members.stream()
+        .filter(ConsumerGroupMember.class::isInstance)
+        .forEach(it -> it.restartWhen(() -> true));
+    run.anyOf(members).restartWhen(() -> true);
+    Predicate<GroupMember> revokes =
+        it -> it instanceof ClassicGroupMember classic && classic.isRevoking();
+    boolean hasHit = run.awaitBriefly(PATIENCE_MS, () -> members.stream().anyMatch(revokes));
+    if (hasHit) {
+      forcedProtocol = Optional.of(Protocols.CONSUMER);
+      members.stream().filter(revokes.negate()).forEach(it -> it.restartWhen(() -> true));
+      run.sleep(ClassicGroupMember.MAX_REVOCATION_MS);
+    }
+    forcedProtocol = Optional.empty();
+    return hasHit;
   }
 
   private boolean pauseMember() {

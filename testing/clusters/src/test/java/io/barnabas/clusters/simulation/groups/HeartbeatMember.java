@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.groups;
 
+import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Asked;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,6 @@ abstract class HeartbeatMember extends GroupMember {
   private static final int LEAVES = -1;
   private static final int LEAVES_FOR_A_WHILE = -2;
 
-  private final String name;
   private final ApiKeys api;
   private String id = "";
   private int epoch;
@@ -28,9 +28,8 @@ abstract class HeartbeatMember extends GroupMember {
   /** What it has said that it has, if that was heard. */
   private Set<TopicPartition> reported = Set.of();
 
-  HeartbeatMember(Groups run, String name, String group, boolean isStatic, ApiKeys api) {
-    super(run, name, group, isStatic);
-    this.name = name;
+  HeartbeatMember(Groups run, Client client, String group, boolean isStatic, ApiKeys api) {
+    super(run, client, group, isStatic);
     this.api = api;
   }
 
@@ -45,7 +44,7 @@ abstract class HeartbeatMember extends GroupMember {
 
   @Override
   void begin() {
-    id = name + "-" + lives();
+    id = client().name() + "-" + lives();
     rejoin();
   }
 

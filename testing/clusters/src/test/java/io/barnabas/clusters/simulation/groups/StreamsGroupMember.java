@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.groups;
 
+import io.barnabas.clusters.simulation.Client;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
  * A thread of Kafka Streams. Each topic has a subtopology of its name, so a task is a partition.
  */
 final class StreamsGroupMember extends HeartbeatMember {
-  StreamsGroupMember(Groups run, String name, String group, boolean isStatic) {
-    super(run, name, group, isStatic, ApiKeys.STREAMS_GROUP_HEARTBEAT);
+  StreamsGroupMember(Groups run, Client client, String group, boolean isStatic) {
+    super(run, client, group, isStatic, ApiKeys.STREAMS_GROUP_HEARTBEAT);
   }
 
   @Override

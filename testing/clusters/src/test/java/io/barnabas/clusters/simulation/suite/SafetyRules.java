@@ -2,7 +2,6 @@ package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.disks.RestoredClusterTest;
 import io.barnabas.control.membership.LogComparison;
-import io.barnabas.groups.consumer.GroupDowngrade;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.log.partition.LogProducers;
@@ -278,12 +277,13 @@ final class SafetyRules {
             "was heard of|but since then",
             Mutation.replaceBody("groups.consumer.Reconciliation", "removeHeld", "")),
         SimulatedBugs.rule(
-            "A group returns to the classic protocol only when it knows the names of its topics",
+            "A converted group protects the partitions that classic members are still revoking",
             "was heard of|but since then",
-            Mutation.replace(GroupDowngrade.class, "group.seenImage().isPresent()", "true"),
+            Mutation.replaceBody(
+                "groups.consumer.GroupUpgrade", "reportedPartitions", "return new TreeSet<>();"),
             SimulatedBugs.only(
                 "mixed group",
-                "replace members as their coordinator moves",
+                "convert a group while a member revokes",
                 "!crash a group's coordinator",
                 "!slow fsyncs")),
         ofGroups(
