@@ -4,8 +4,10 @@ import static io.barnabas.console.metrics.BeanKind.Gauge.DOUBLE;
 import static io.barnabas.console.metrics.BeanKind.Gauge.INTEGER;
 import static io.barnabas.console.metrics.BeanKind.Gauge.LONG;
 
+import io.barnabas.api.quotas.ThrottledConnections;
 import io.barnabas.console.metrics.ProcessFiles;
 import io.barnabas.console.metrics.QuorumMetrics;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.NodeParts;
@@ -16,6 +18,7 @@ import io.barnabas.world.concurrent.Mutex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import javax.management.ObjectName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -45,6 +48,7 @@ final class NodeBeans {
 
   private static final List<String> FETCHES = List.of("FetchConsumer", "FetchFollower");
 
+  private final World world;
   private final int nodeId;
   private final NodeParts parts;
   private final Counters counters;
@@ -52,6 +56,7 @@ final class NodeBeans {
   private final ProcessFiles files;
 
   NodeBeans(World world, int nodeId, NodeParts parts) {
+    this.world = world;
     this.nodeId = nodeId;
     this.parts = parts;
     counters = world.counters();
@@ -62,6 +67,9 @@ final class NodeBeans {
   /** The MBeans that should exist now. */
   List<BeanSet> current() {
     List<BeanSet> all = new ArrayList<>();
+    all.add(new BeanSet("release", () -> AppInfo.beans(nodeId)));
+    all.add(new BeanSet("coordinators", new CoordinatorBeans(world, parts)::all));
+    all.add(new BeanSet("reassignments", () -> List.of(reassigningPartitions())));
     all.add(new BeanSet("queues", this::requestQueueBeans));
     all.add(new BeanSet("fetches", this::fetchBeans));
     all.add(new BeanSet("disks", this::diskBeans));
@@ -74,6 +82,9 @@ final class NodeBeans {
         .flatMap(each -> each)
         .distinct()
         .forEach(api -> all.add(new BeanSet(List.of("times", api), () -> requestTimeBeans(api))));
+    if (sinceCompactionMs().isPresent()) {
+      all.add(new BeanSet("compaction", () -> List.of(lastCompaction())));
+    }
     all.addAll(counts("requests", "RequestsPerSec", "version"));
     all.addAll(counts("request-errors", "ErrorsPerSec", "error"));
     for (String listener : parts.clients().connectionsByListener().keySet()) {
@@ -110,6 +121,10 @@ final class NodeBeans {
     all.add(
         new Gauge(channel + "RequestQueueSize", INTEGER, counters.count("queued-requests")::sum));
     all.add(new Gauge(channel + "ResponseQueueSize", INTEGER, clients::waitingResponses));
+    ThrottledConnections throttled = parts.quotas().throttledForRequestTime();
+    all.add(
+        new MetricGroup(
+            "kafka.server:type=Request", () -> Map.of("queue-size", (double) throttled.count())));
     for (ApiKeys api : List.of(ApiKeys.PRODUCE, ApiKeys.FETCH)) {
       String name =
           "kafka.server:type=DelayedOperationPurgatory,name=PurgatorySize,delayedOperation=";
@@ -138,7 +153,43 @@ final class NodeBeans {
           Meter.ofNewCount(
               name, "requests", counters.durations("request-time", kind)::count, clock));
     }
+    for (String fetcher : List.of("consumer", "follower")) {
+      String name = "kafka.server:type=DelayedFetchMetrics,name=ExpiresPerSec,fetcherType=";
+      all.add(
+          Meter.ofNewCount(
+              name + fetcher, "requests", counters.count("expired-fetches", fetcher)::sum, clock));
+    }
     return all;
+  }
+
+  /**
+   * Creates the MBean that counts the partitions which this node leads while they are reassigned.
+   */
+  private Bean reassigningPartitions() {
+    return new Gauge(
+        "kafka.server:type=ReplicaManager,name=ReassigningPartitions",
+        INTEGER,
+        () ->
+            (double)
+                parts.controller().image().topics().values().stream()
+                    .flatMap(topic -> topic.partitions().values().stream())
+                    .filter(partition -> partition.leader() == nodeId && partition.isReassigning())
+                    .count());
+  }
+
+  /** Returns the time since the log cleaner has last checked the logs without a failure. */
+  private OptionalLong sinceCompactionMs() {
+    return world.tasks().outcomes().stream()
+        .filter(each -> each.task().equals(LogDeclarations.COMPACTION))
+        .flatMapToLong(each -> each.successAgeMs().stream())
+        .findAny();
+  }
+
+  private Bean lastCompaction() {
+    return new Gauge(
+        "kafka.log:type=LogCleanerManager,name=time-since-last-run-ms",
+        LONG,
+        () -> (double) sinceCompactionMs().orElseThrow());
   }
 
   private List<Bean> diskBeans() {
@@ -182,6 +233,8 @@ final class NodeBeans {
                 "connection-count",
                 (double) clients.connectionsByListener().getOrDefault(listener, 0),
                 "connection-close-rate",
-                clients.closedConnectionsPerSecond(listener)));
+                clients.closedConnectionsPerSecond(listener),
+                "failed-authentication-total",
+                (double) counters.count("failed-authentications", listener).sum()));
   }
 }

@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
  * of which it has no in-sync replica. Each metric is a pass over the groups, so a page keeps
  * nothing for each group or offset.
  */
-final class GroupMetrics {
+public final class GroupMetrics {
   /**
    * The length at which a group ID is truncated in labels. An ID may have 32 KiB, and is repeated
    * in each of the group's samples.
@@ -36,7 +36,7 @@ final class GroupMetrics {
   private static final String CLASSIC_GROUPS =
       "kafka_coordinator_group_groupmetadatamanager_numgroups";
 
-  private static final List<String> CLASSIC_STATES =
+  public static final List<String> CLASSIC_STATES =
       List.of("Stable", "PreparingRebalance", "CompletingRebalance", "Empty", "Dead");
   private static final List<String> SHARE_STATES = List.of("Stable", "Empty", "Dead");
 
@@ -64,6 +64,17 @@ final class GroupMetrics {
     metrics.writeLags(text);
     metrics.writeOverdue(text);
     metrics.writeStates(text);
+  }
+
+  /**
+   * Counts the groups of one type that this node coordinates.
+   *
+   * @param inStates the states that count; empty for all
+   */
+  public static long count(NodeParts parts, GroupType type, List<String> inStates) {
+    return states(parts).stream()
+        .mapToLong(state -> GroupReads.list(state, inStates, List.of(type.toString())).size())
+        .sum();
   }
 
   private static List<GroupsState> states(NodeParts parts) {

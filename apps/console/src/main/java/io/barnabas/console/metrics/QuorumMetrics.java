@@ -26,8 +26,12 @@ public final class QuorumMetrics {
    */
   private record Commits(long count, long totalNanos) {}
 
-  /** A metric under the name of its attribute in Kafka's MBean. */
-  private record Value(String name, String meaning, double value) {
+  /**
+   * A metric under the name of its attribute in Kafka's MBean.
+   *
+   * @param value an Integer, a Long or a Double, as in that attribute
+   */
+  private record Value(String name, String meaning, Number value) {
     String inPrometheus() {
       return name.replace('-', '_');
     }
@@ -56,7 +60,10 @@ public final class QuorumMetrics {
     for (Value each : gauges(status)) {
       for (String prefix : List.of(PREFIX, PREFIX_IN_STACKS)) {
         text.writeSingleSample(
-            prefix + each.inPrometheus(), MetricType.GAUGE, each.meaning(), each.value());
+            prefix + each.inPrometheus(),
+            MetricType.GAUGE,
+            each.meaning(),
+            each.value().doubleValue());
       }
     }
     text.writeSingleSample(
@@ -66,7 +73,7 @@ public final class QuorumMetrics {
         (double) status.own().lagMs());
     for (Value each : traffic()) {
       String name = "kafka_server_raftchannelmetrics_" + each.inPrometheus();
-      text.writeSingleSample(name, MetricType.COUNTER, each.meaning(), each.value());
+      text.writeSingleSample(name, MetricType.COUNTER, each.meaning(), each.value().doubleValue());
     }
   }
 
@@ -103,15 +110,13 @@ public final class QuorumMetrics {
         new Value(
             "current-epoch",
             "Epoch of the quorum, which grows with each election.",
-            status.leadership().epoch()),
+            Math.toIntExact(status.leadership().epoch())),
         new Value(
             "high-watermark",
             "Last committed change of the metadata that this node knows.",
-            (double) status.committedIndex()),
+            status.committedIndex()),
         new Value(
-            "log-end-offset",
-            "Last change of the metadata that this node has.",
-            (double) ownIndex(status)),
+            "log-end-offset", "Last change of the metadata that this node has.", ownIndex(status)),
         new Value("number-of-voters", "Voters of the quorum.", status.voters().size()),
         new Value(
             "append-records-rate",

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  * Computes statistics of recent durations, in milliseconds. The first scrape covers the time since
  * the node started, and later scrapes cover the last minutes. Not thread-safe.
  */
-final class RecentTimes {
+public final class RecentTimes {
   private static final double MILLISECOND_NANOS = 1e6;
 
   /** The quantiles of each summary, formatted as jmx_exporter writes them. */
@@ -24,7 +24,7 @@ final class RecentTimes {
   private final LongSupplier clock;
   private final Map<Durations, WindowBaseline<Period>> recent = new HashMap<>();
 
-  static final class Period {
+  public static final class Period {
     private final long[] buckets;
     private final long totalNanos;
 
@@ -50,22 +50,22 @@ final class RecentTimes {
     }
 
     /** Returns the mean duration in milliseconds, or NaN if the period has none, as in Kafka. */
-    double averageMs() {
+    public double averageMs() {
       return count() == 0 ? Double.NaN : totalNanos / MILLISECOND_NANOS / count();
     }
 
     /** Returns the longest duration in milliseconds, or NaN if the period has none, as in Kafka. */
-    double maxMs() {
+    public double maxMs() {
       return count() == 0 ? Double.NaN : quantileMs(1);
     }
   }
 
-  RecentTimes(Counters counters, LongSupplier clock) {
+  public RecentTimes(Counters counters, LongSupplier clock) {
     this.counters = counters;
     this.clock = clock;
   }
 
-  Period of(String kind, String... labels) {
+  public Period of(String kind, String... labels) {
     return of(counters.durations(kind, labels));
   }
 

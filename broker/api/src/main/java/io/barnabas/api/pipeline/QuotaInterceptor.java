@@ -113,6 +113,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
 
   private Call throttleCall(Call call, long pauseNanos) {
     call.pauseReadingFor(pauseNanos);
+    quotas.throttledForRequestTime().add(pauseNanos);
     int pauseMs = (int) TimeUnit.NANOSECONDS.toMillis(pauseNanos);
     return new InterceptedCall(
         call,

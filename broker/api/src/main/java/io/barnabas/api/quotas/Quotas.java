@@ -30,6 +30,7 @@ public final class Quotas {
   private static final int MAX_NAME_CHARACTERS = 200;
 
   private final Clock clock;
+  private final ThrottledConnections throttledForRequestTime;
   private final Supplier<ClusterImage> images;
   private final TokenBuckets<Holder> buckets;
   private final QuotaFetchOrder turns = new QuotaFetchOrder();
@@ -91,6 +92,7 @@ public final class Quotas {
       QuotaKind kind, String user, String clientId, double perSecond, double averagePauseMs) {}
 
   public Quotas(Clock clock, Supplier<ClusterImage> images) {
+    throttledForRequestTime = new ThrottledConnections(clock);
     this.clock = clock;
     this.images = images;
     buckets =
@@ -142,6 +144,11 @@ public final class Quotas {
       inUse = known;
     }
     return known.kinds();
+  }
+
+  /** Returns the connections that are paused for the quota request_percentage. */
+  public ThrottledConnections throttledForRequestTime() {
+    return throttledForRequestTime;
   }
 
   /** The use of each quota that clients have used lately. */

@@ -17,6 +17,8 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -76,6 +78,9 @@ public final class FetchHandler extends Handler<FetchRequestData> {
    */
   private final WokenReads followersReads;
 
+  private final LongAdder expiredOfConsumers;
+  private final LongAdder expiredOfFollowers;
+
   private final int fetchMaxBytes;
   private final Predicate<String> servesNodes;
   private final boolean readsByRack;
@@ -94,6 +99,8 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     delayedWatermark = new DelayedWatermark(world.clock());
     consumersReads = new WokenReads(world);
     followersReads = new WokenReads(world);
+    expiredOfConsumers = world.counters().count("expired-fetches", "consumer");
+    expiredOfFollowers = world.counters().count("expired-fetches", "follower");
   }
 
   @Override
@@ -182,6 +189,9 @@ public final class FetchHandler extends Handler<FetchRequestData> {
       return;
     }
     result.close();
+    LongAdder expired = follower ? expiredOfFollowers : expiredOfConsumers;
+    long deadlineNanos =
+        world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.maxWaitMs());
     FetchWait<FetchResult> wait =
         new FetchWait<>(
             world,
@@ -189,7 +199,12 @@ public final class FetchHandler extends Handler<FetchRequestData> {
             source,
             minBytes,
             delayedWatermark,
-            responder,
+            last -> {
+              if (world.clock().nanoTime() - deadlineNanos >= 0) {
+                expired.increment();
+              }
+              responder.accept(last);
+            },
             call::close);
     call.onDisconnect(wait::abandon);
     call.onDrain(wait::expire);

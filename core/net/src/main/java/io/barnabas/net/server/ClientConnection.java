@@ -235,6 +235,7 @@ final class ClientConnection {
 
   private void reportFailedLogin(String reason) {
     logEnd(reason);
+    shared.counters().countFailedAuthentication(client().listenerName());
     shared.admission().loginFailed(client(), reason);
   }
 
@@ -610,6 +611,7 @@ final class ClientConnection {
         String reason = String.valueOf(why.getMessage());
         Cause cause = why.isPlaintext() ? Cause.PLAINTEXT_ON_TLS_LISTENER : Cause.TLS_FAILED;
         tracker.recordFailure(client(), cause, reason);
+        shared.counters().countFailedAuthentication(client().listenerName());
         shared.failedHandshakes().rateLimitedLogLine(client(), reason).ifPresent(LOG::info);
       }
       case NoMemoryException lack ->

@@ -34,6 +34,11 @@ final class RequestCounters {
     sampled = new SampledTimes(world, all.length());
   }
 
+  /** Counts a connection whose SASL authentication or TLS handshake has failed. */
+  void countFailedAuthentication(String listener) {
+    world.counters().count("failed-authentications", listener).increment();
+  }
+
   SampledTimes sampled() {
     return sampled;
   }
