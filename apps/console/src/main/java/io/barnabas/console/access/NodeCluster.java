@@ -17,22 +17,20 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** The cluster as one of its nodes knows it. Chooses the listener for the console's clients. */
+/** The cluster as one of its nodes knows it. Finds the route for the console's clients. */
 public final class NodeCluster implements Cluster {
   private static final String PLAINTEXT = "PLAINTEXT";
 
   private final NodeSettings settings;
   private final SecuritySettings security;
   private final NodeWatch watch;
-  private final Optional<String> onlyListener;
+  private final ListenerChoice listeners;
 
   /**
    * Creates the view of the cluster for a node that may still be starting.
@@ -42,7 +40,7 @@ public final class NodeCluster implements Cluster {
   public NodeCluster(NodeSettings settings, NodeWatch watch, Optional<String> onlyListener) {
     this.settings = settings;
     this.watch = watch;
-    this.onlyListener = onlyListener;
+    listeners = ListenerChoice.of(settings, onlyListener);
     security = SecuritySettings.of(settings);
   }
 
@@ -74,7 +72,9 @@ public final class NodeCluster implements Cluster {
               ? "The cluster has authentication, but the console has no listener to sign in at. It"
                   + " cannot use Kerberos or client certificates: give this node a SASL listener"
                   + " with passwords or tokens that requires no certificate, and check"
-                  + " console.listener.name."
+                  + " console.listener.name. With a plug-in that authorizes clients or builds"
+                  + " their principals, the inter-broker listener counts only if that setting"
+                  + " names it."
               : "This node is only a controller, so it cannot connect to brokers that have TLS or"
                   + " authentication. Open the console of a broker.");
     }
@@ -89,31 +89,19 @@ public final class NodeCluster implements Cluster {
         .orElseThrow(() -> new ApiException(Code.UNAVAILABLE, state.sentence()));
   }
 
-  private static Stream<Endpoint> clientEndpoints(BrokerImage broker) {
+  private static List<Endpoint> clientEndpoints(BrokerImage broker) {
     return broker.endpoints().stream()
-        .filter(each -> !each.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER));
+        .filter(each -> !each.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER))
+        .toList();
   }
 
-  private static boolean hasTls(Endpoint endpoint) {
-    return endpoint.securityProtocol().endsWith("SSL");
-  }
-
-  /**
-   * The listeners of this broker that the console may use, the best first. A loopback address in a
-   * container does not lead to other brokers, whereas the inter-broker listener always does.
-   */
+  /** Returns the listeners of this broker that the console may use, the best first. */
   private List<Endpoint> ownEndpoints(NodeParts node) {
     List<String> names = settings.listeners().stream().map(ListenerAddress::name).toList();
-    return node.security().endpoints().stream()
-        .filter(each -> settings.cluster().isBroker() && names.contains(each.listener()))
-        .filter(each -> onlyListener.stream().allMatch(each.listener()::equals))
-        .sorted(
-            Comparator.comparing(
-                    (Endpoint each) -> Peer.isLoopbackName(each.host().toLowerCase(Locale.ROOT)))
-                .thenComparing(each -> !hasTls(each))
-                .thenComparing(
-                    each -> !each.listener().equals(settings.cluster().interBrokerListener())))
-        .toList();
+    return listeners.ofThisBroker(
+        node.security().endpoints().stream()
+            .filter(each -> settings.cluster().isBroker() && names.contains(each.listener()))
+            .toList());
   }
 
   @Override
@@ -170,12 +158,18 @@ public final class NodeCluster implements Cluster {
         image.brokers().values().stream()
             .sorted(Comparator.comparing(BrokerImage::fenced).thenComparingInt(BrokerImage::id))
             .flatMap(broker ->
-                clientEndpoints(broker)
+                listeners.ofOtherBroker(clientEndpoints(broker)).stream()
                     .filter(each -> each.securityProtocol().equals(PLAINTEXT))
-                    .filter(each -> onlyListener.stream().allMatch(each.listener()::equals))
                     .limit(1))
             .map(NodeCluster::advertised)
             .toList();
+    if (brokers.isEmpty() && !image.brokers().isEmpty()) {
+      throw new ApiException(
+          Code.FORBIDDEN,
+          "This node is only a controller, and cannot tell which PLAINTEXT listener of the brokers"
+              + " is meant for clients. Name it in console.listener.name, or open the console of a"
+              + " broker.");
+    }
     if (brokers.isEmpty()) {
       throw new ApiException(
           Code.UNAVAILABLE, "This node is only a controller, and knows no broker yet. Start one.");
