@@ -2,6 +2,7 @@ package io.barnabas.api;
 
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
@@ -21,6 +22,17 @@ public final class AccessChecks {
     if (!access.allows(operation, ResourceType.TOPIC, topic)) {
       throw new TopicAuthorizationException(Errors.TOPIC_AUTHORIZATION_FAILED.message());
     }
+  }
+
+  /**
+   * Returns whether the client may describe all topics on which its request depends. As in Kafka,
+   * each topic is checked even after a denial, so that the log names all that lack an ACL.
+   */
+  public static boolean allowsDescribingAll(Access access, Stream<String> topics) {
+    return topics
+        .distinct()
+        .map(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
+        .reduce(true, Boolean::logicalAnd);
   }
 
   /** Whether the client may do the operation on a group that its request names. */
@@ -43,5 +55,10 @@ public final class AccessChecks {
    */
   public static boolean showsTopic(Access access, String topic) {
     return access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+  }
+
+  /** Checks like {@link #showsTopic}, with {@link Access#allowsInLoggedListing}. */
+  public static boolean showsTopicInLoggedListing(Access access, String topic) {
+    return access.allowsInLoggedListing(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }
 }

@@ -67,7 +67,7 @@ public final class AuthorizedOperations {
       Access access, List<AclOperation> operations, ResourceType type, String name) {
     int bits = 0;
     for (AclOperation operation : operations) {
-      if (access.allowsInListing(operation, type, name)) {
+      if (access.wouldAllow(operation, type, name)) {
         bits |= 1 << operation.code();
       }
     }

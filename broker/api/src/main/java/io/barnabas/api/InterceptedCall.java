@@ -53,6 +53,11 @@ public record InterceptedCall(
   }
 
   @Override
+  public int correlationId() {
+    return call.correlationId();
+  }
+
+  @Override
   public String clientId() {
     return call.clientId();
   }

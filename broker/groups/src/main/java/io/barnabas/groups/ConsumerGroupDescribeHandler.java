@@ -45,12 +45,12 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
     for (String group : new LinkedHashSet<>(request.groupIds())) {
       DescribedGroup described =
           AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group)
-              ? refuseIfTopicsHidden(describe(group), call.access())
+              ? describe(group)
               : errorEntry(group, Errors.GROUP_AUTHORIZATION_FAILED);
       if (request.includeAuthorizedOperations() && described.errorCode() == Errors.NONE.code()) {
         described.setAuthorizedOperations(AuthorizedOperations.onGroup(call.access(), group));
       }
-      response.groups().add(described);
+      response.groups().add(refuseIfTopicsHidden(described, call.access()));
     }
     call.respond(response);
   }
@@ -60,14 +60,12 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
    * topic that the client may not describe.
    */
   private static DescribedGroup refuseIfTopicsHidden(DescribedGroup group, Access access) {
-    boolean isVisible =
+    Stream<String> topics =
         group.members().stream()
             .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
             .flatMap(assignment -> assignment.topicPartitions().stream())
-            .map(TopicPartitions::topicName)
-            .distinct()
-            .allMatch(topic -> AccessChecks.showsTopic(access, topic));
-    return isVisible
+            .map(TopicPartitions::topicName);
+    return AccessChecks.allowsDescribingAll(access, topics)
         ? group
         : errorEntry(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED)
             .setErrorMessage(

@@ -126,10 +126,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
       return Errors.GROUP_AUTHORIZATION_FAILED;
     }
     List<String> topics = request.subscribedTopicNames();
-    boolean seesAll =
-        topics == null
-            || topics.stream()
-                .allMatch(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+    boolean seesAll = topics == null || AccessChecks.allowsDescribingAll(access, topics.stream());
     return seesAll ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
   }
 

@@ -1,11 +1,17 @@
 package io.barnabas.groups;
 
+import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Handler;
 import io.barnabas.groups.offset.ResetResponse;
 import io.barnabas.net.Call;
 import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles OffsetCommit, versions 2 to 10, which stores a group's consumed offsets. Responds when
@@ -33,11 +39,14 @@ final class OffsetCommitHandler extends Handler<OffsetCommitRequestData> {
   public void handle(OffsetCommitRequestData request, Call call) {
     // An admin client's commit is audited as an offset reset even if it is refused or times out.
     boolean isOfAdmin = request.memberId().isEmpty() && Groups.client(call).isAdmin();
-    commits.commit(
-        call,
-        request,
-        call.version(),
-        Optional.empty(),
-        response -> isOfAdmin ? new ResetResponse(response) : response);
+    Function<OffsetCommitResponseData, ApiMessage> toClient =
+        response -> isOfAdmin ? new ResetResponse(response) : response;
+    if (AccessChecks.allowsGroup(call, AclOperation.READ, request.groupId())) {
+      commits.commit(
+          call, commits.check(request, call.version(), call.access()), Optional.empty(), toClient);
+    } else {
+      call.respond(
+          toClient.apply(OffsetCommits.refusal(request, Errors.GROUP_AUTHORIZATION_FAILED)));
+    }
   }
 }

@@ -1,6 +1,5 @@
 package io.barnabas.groups;
 
-import io.barnabas.api.AccessChecks;
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.metadata.ClusterImage;
@@ -36,21 +35,19 @@ final class OffsetCommits {
   }
 
   /**
-   * Commits offsets and responds when they are replicated.
+   * The offsets of a request, split by whether their partitions exist and the client may read them.
    *
-   * @param transaction empty for a commit outside a transaction
-   * @param response makes the call's response from that of OffsetCommit
+   * @param rejected has an error for each partition that is not in {@code accepted}
    */
-  void commit(
-      Call call,
-      OffsetCommitRequestData request,
-      int version,
-      Optional<OpenTransaction> transaction,
-      Function<OffsetCommitResponseData, ApiMessage> response) {
-    if (!AccessChecks.allowsGroup(call, AclOperation.READ, request.groupId())) {
-      call.respond(response.apply(refusal(request, Errors.GROUP_AUTHORIZATION_FAILED)));
-      return;
+  record Checked(int version, OffsetCommitRequestData accepted, OffsetCommitResponseData rejected) {
+    /** Returns the response if the accepted offsets fail with the given error. */
+    OffsetCommitResponseData failure(Errors error) {
+      return mergeResponses(refusal(accepted, error), rejected);
     }
+  }
+
+  /** Checks the topics of a request from a client that may read the group. */
+  Checked check(OffsetCommitRequestData request, int version, Access access) {
     CommittedTopics topics =
         new CommittedTopics(groups.coordinator().image(), version >= FIRST_WITH_TOPIC_IDS);
     OffsetCommitRequestData accepted =
@@ -63,16 +60,31 @@ final class OffsetCommits {
     OffsetCommitResponseData rejected = new OffsetCommitResponseData();
     request
         .topics()
-        .forEach(
-            topic -> splitAcceptedAndRefused(topic, topics, call.access(), accepted, rejected));
+        .forEach(topic -> splitAcceptedAndRefused(topic, topics, access, accepted, rejected));
+    return new Checked(version, accepted, rejected);
+  }
+
+  /**
+   * Commits the accepted offsets and responds when they are replicated.
+   *
+   * @param transaction empty for a commit outside a transaction
+   * @param response makes the call's response from that of OffsetCommit
+   */
+  void commit(
+      Call call,
+      Checked checked,
+      Optional<OpenTransaction> transaction,
+      Function<OffsetCommitResponseData, ApiMessage> response) {
+    OffsetCommitRequestData accepted = checked.accepted();
     if (accepted.topics().isEmpty()) {
-      call.respond(response.apply(rejected));
+      call.respond(response.apply(checked.rejected()));
       return;
     }
-    boolean isOutsider = transaction.isEmpty() && request.memberId().isEmpty();
-    if (isOutsider && Groups.client(call).isAdmin() && isUndoneByMirror(accepted, topics.image())) {
-      call.respond(
-          response.apply(mergeResponses(refusal(accepted, Errors.POLICY_VIOLATION), rejected)));
+    boolean isOutsider = transaction.isEmpty() && accepted.memberId().isEmpty();
+    if (isOutsider
+        && Groups.client(call).isAdmin()
+        && isUndoneByMirror(accepted, groups.coordinator().image())) {
+      call.respond(response.apply(checked.failure(Errors.POLICY_VIOLATION)));
       return;
     }
     groups.<OffsetCommitResponseData>submitAndRespond(
@@ -81,11 +93,11 @@ final class OffsetCommits {
         accepted.groupId(),
         new GroupCommand.Commit(
             accepted,
-            version,
+            checked.version(),
             transaction,
             isOutsider ? Optional.of(Groups.client(call)) : Optional.empty()),
-        decided -> response.apply(mergeResponses(decided, rejected)),
-        error -> response.apply(mergeResponses(refusal(accepted, error), rejected)));
+        decided -> response.apply(mergeResponses(decided, checked.rejected())),
+        error -> response.apply(checked.failure(error)));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.barnabas.groups;
 
+import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Handler;
 import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.metadata.ClusterImage;
@@ -32,6 +33,11 @@ final class OffsetDeleteHandler extends Handler<OffsetDeleteRequestData> {
 
   @Override
   public void handle(OffsetDeleteRequestData request, Call call) {
+    if (!AccessChecks.allowsGroup(call, AclOperation.DELETE, request.groupId())) {
+      call.respond(
+          new OffsetDeleteResponseData().setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code()));
+      return;
+    }
     OffsetDeleteRequestTopicCollection known = new OffsetDeleteRequestTopicCollection();
     OffsetDeleteResponseData unknown = new OffsetDeleteResponseData();
     for (OffsetDeleteRequestTopic topic : request.topics()) {

@@ -11,6 +11,7 @@ import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -104,12 +105,15 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         responses.add(
             OffsetFetchResponse.groupError(
                 group, Errors.GROUP_AUTHORIZATION_FAILED, call.version()));
-      } else if (!isCurrent.test(group.groupId())) {
+        continue;
+      }
+      Predicate<String> mayDescribe = authorizeNamedTopics(group, call);
+      if (!isCurrent.test(group.groupId())) {
         responses.add(
             OffsetFetchResponse.groupError(group, Errors.NOT_COORDINATOR, call.version()));
       } else {
         try {
-          responses.add(read(group, call, request.requireStable()));
+          responses.add(read(group, call, mayDescribe, request.requireStable()));
         } catch (ApiException e) {
           responses.add(
               OffsetFetchResponse.groupError(group, Errors.forException(e), call.version()));
@@ -120,16 +124,44 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   }
 
   /**
+   * Authorizes the topics that a request names before the group is looked up, as Kafka does. The
+   * returned predicate keeps these verdicts, and checks a topic whose ID becomes known later.
+   */
+  private Predicate<String> authorizeNamedTopics(OffsetFetchRequestGroup group, Call call) {
+    Map<String, Boolean> verdicts = new HashMap<>();
+    Predicate<String> mayDescribe =
+        topic ->
+            verdicts.computeIfAbsent(
+                topic, _ -> call.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+    if (group.topics() != null) {
+      CommittedTopics topics = currentTopics(call);
+      group
+          .topics()
+          .forEach(asked ->
+              refusal(topics.find(asked.name(), asked.topicId()), asked, topics, mayDescribe));
+    }
+    return mayDescribe;
+  }
+
+  private CommittedTopics currentTopics(Call call) {
+    return new CommittedTopics(
+        groups.coordinator().image(), call.version() >= FIRST_WITH_TOPIC_IDS);
+  }
+
+  /**
    * Reads a group's committed offsets from the replicated state. If stable offsets are required, a
    * partition counts as unstable if the newest or the replicated state has an open transaction for
    * it. The newest state is read first, so that a transaction that begins and commits between the
    * two reads has its offsets in the replicated state.
    */
   private OffsetFetchResponseGroup read(
-      OffsetFetchRequestGroup group, Call call, boolean requireStable) {
+      OffsetFetchRequestGroup group,
+      Call call,
+      Predicate<String> mayDescribe,
+      boolean requireStable) {
     String id = group.groupId();
     if (!requireStable) {
-      return groups.read(id, state -> toResponse(state, group, call, Set.of()));
+      return groups.read(id, state -> toResponse(state, group, call, mayDescribe, Set.of()));
     }
     Set<TopicPartition> newest =
         groups
@@ -141,12 +173,16 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
           Set<TopicPartition> unstable =
               new HashSet<>(GroupReads.partitionsWithPendingOffsets(state, id));
           unstable.addAll(newest);
-          return toResponse(state, group, call, unstable);
+          return toResponse(state, group, call, mayDescribe, unstable);
         });
   }
 
   private OffsetFetchResponseGroup toResponse(
-      GroupsState state, OffsetFetchRequestGroup group, Call call, Set<TopicPartition> unstable) {
+      GroupsState state,
+      OffsetFetchRequestGroup group,
+      Call call,
+      Predicate<String> mayDescribe,
+      Set<TopicPartition> unstable) {
     Errors refusal =
         GroupReads.checkFetchingMember(
             state, group.groupId(), Optional.ofNullable(group.memberId()), group.memberEpoch());
@@ -155,12 +191,11 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
     }
     // The image is read after the group's state, so it has every existing topic for which the
     // state has offsets.
-    CommittedTopics topics =
-        new CommittedTopics(groups.coordinator().image(), call.version() >= FIRST_WITH_TOPIC_IDS);
+    CommittedTopics topics = currentTopics(call);
     Committed committed = new Committed(state, group.groupId(), unstable);
     return group.topics() == null
         ? fetchAllOffsets(committed, topics, call.access())
-        : fetchRequestedOffsets(committed, group, topics, call.access());
+        : fetchRequestedOffsets(committed, group, topics, mayDescribe);
   }
 
   private static OffsetFetchRequestGroup toSingleGroupRequest(OffsetFetchRequestData request) {
@@ -196,13 +231,16 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   }
 
   private static OffsetFetchResponseGroup fetchRequestedOffsets(
-      Committed committed, OffsetFetchRequestGroup group, CommittedTopics topics, Access access) {
+      Committed committed,
+      OffsetFetchRequestGroup group,
+      CommittedTopics topics,
+      Predicate<String> mayDescribe) {
     OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(group.groupId());
     for (OffsetFetchRequestTopics asked : group.topics()) {
       Optional<TopicImage> topic = topics.find(asked.name(), asked.topicId());
       OffsetFetchResponseTopics topicResponse =
           new OffsetFetchResponseTopics().setName(asked.name()).setTopicId(asked.topicId());
-      Errors refusal = refusal(topic, asked, topics, access);
+      Errors refusal = refusal(topic, asked, topics, mayDescribe);
       for (int number : asked.partitionIndexes()) {
         topicResponse
             .partitions()
@@ -223,14 +261,12 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
       Optional<TopicImage> topic,
       OffsetFetchRequestTopics asked,
       CommittedTopics topics,
-      Access access) {
+      Predicate<String> mayDescribe) {
     if (topics.byId() && topic.isEmpty()) {
       return topics.unknownTopicError();
     }
     String name = topic.map(TopicImage::name).orElse(asked.name());
-    return access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)
-        ? Errors.NONE
-        : Errors.TOPIC_AUTHORIZATION_FAILED;
+    return mayDescribe.test(name) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
   }
 
   private static OffsetFetchResponseGroup fetchAllOffsets(
@@ -244,7 +280,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
             TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
             topicResponse.partitions().add(committed.responseFor(id));
           }
-          if (AccessChecks.showsTopic(access, topic.name())) {
+          if (AccessChecks.showsTopicInLoggedListing(access, topic.name())) {
             byName.put(topic.name(), topicResponse);
           }
         });

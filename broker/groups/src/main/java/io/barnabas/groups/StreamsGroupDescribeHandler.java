@@ -64,12 +64,10 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
     StreamsGroupDescribeResponseData response = new StreamsGroupDescribeResponseData();
     long descriptionsBytes = 0;
     for (String group : new LinkedHashSet<>(request.groupIds())) {
-      Found found = find(group, call);
+      Found found = find(group, request.includeAuthorizedOperations(), call);
       DescribedGroup described = found.group();
       if (described.errorCode() == Errors.NONE.code()) {
-        if (request.includeAuthorizedOperations()) {
-          described.setAuthorizedOperations(AuthorizedOperations.onGroup(call.access(), group));
-        }
+
         if (request.includeTopologyDescription()) {
           descriptionsBytes += found.description().map(Bytes::size).orElse(0);
           addDescription(found, descriptionsBytes <= MAX_DESCRIPTIONS_BYTES, call.access());
@@ -95,7 +93,7 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
     }
   }
 
-  private Found find(String group, Call call) {
+  private Found find(String group, boolean withOperations, Call call) {
     if (!images.get().features().containsKey(Features.STREAMS_VERSION)) {
       return new Found(errorEntry(group, Errors.UNSUPPORTED_VERSION));
     } else if (!AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group)) {
@@ -108,7 +106,7 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
           group,
           state ->
               new Found(
-                  describe(state, group, call.access()),
+                  describe(state, group, withOperations, call.access()),
                   TopologyDescriptions.stored(state, group)));
     } catch (ApiException e) {
       return new Found(errorEntry(group, Errors.forException(e)));
@@ -119,13 +117,17 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
    * Describes a streams group, or returns TOPIC_AUTHORIZATION_FAILED if the client may not describe
    * one of the group's topics.
    */
-  private DescribedGroup describe(GroupsState state, String group, Access access) {
-    if (!StreamsReads.topics(state, group).stream()
-        .allMatch(topic -> AccessChecks.showsTopic(access, topic))) {
+  private DescribedGroup describe(
+      GroupsState state, String group, boolean withOperations, Access access) {
+    Optional<DescribedGroup> found = StreamsReads.describe(state, group, images.get());
+    if (withOperations) {
+      found.ifPresent(
+          it -> it.setAuthorizedOperations(AuthorizedOperations.onGroup(access, group)));
+    }
+    if (!AccessChecks.allowsDescribingAll(access, StreamsReads.topics(state, group).stream())) {
       return errorEntry(group, Errors.TOPIC_AUTHORIZATION_FAILED)
           .setErrorMessage("No ACL allows the client DESCRIBE on a topic of the group.");
     }
-    Optional<DescribedGroup> found = StreamsReads.describe(state, group, images.get());
     return found.orElseGet(() ->
         errorEntry(group, Errors.GROUP_ID_NOT_FOUND)
             .setErrorMessage(

@@ -14,7 +14,6 @@ import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.Features;
 import io.barnabas.net.Call;
 import io.barnabas.world.Threads;
-import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
@@ -102,8 +101,9 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
     }
     StreamsChecks.checkSize(request);
     Optional<Topology> topology = Optional.ofNullable(request.topology()).map(Topology::of);
-    for (String topic : topology.map(Topology::topics).orElse(Collections.emptySortedSet())) {
-      AccessChecks.require(call.access(), AclOperation.DESCRIBE, topic);
+    if (!AccessChecks.allowsDescribingAll(
+        call.access(), topology.stream().flatMap(it -> it.topics().stream()))) {
+      throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
     }
     StreamsChecks.check(request);
     return new GroupCommand.StreamsHeartbeat(request, topology, Groups.client(call));

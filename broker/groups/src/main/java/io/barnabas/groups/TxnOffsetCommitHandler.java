@@ -7,6 +7,7 @@ import io.barnabas.api.verification.VerificationErrors;
 import io.barnabas.api.verification.VerificationRequest;
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.coordinator.Producer;
+import io.barnabas.groups.OffsetCommits.Checked;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.net.Access;
@@ -80,7 +81,19 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
   public void handle(TxnOffsetCommitRequestData request, Call call) {
     Errors wrong = check(request, call.access());
     if (wrong != Errors.NONE) {
-      refuse(call, request, wrong);
+      call.respond(toResponse(OffsetCommits.refusal(toOffsetCommitRequest(request), wrong)));
+      return;
+    }
+    // The topics are checked first, so that a refused commit adds nothing to the transaction.
+    Checked checked =
+        commits.check(
+            toOffsetCommitRequest(request),
+            call.version() >= FIRST_WITH_TOPIC_IDS
+                ? OffsetCommits.FIRST_WITH_TOPIC_IDS
+                : OLD_ERRORS,
+            call.access());
+    if (checked.accepted().topics().isEmpty()) {
+      call.respond(toResponse(checked.rejected()));
       return;
     }
     try {
@@ -95,12 +108,12 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
                       0,
                       call.version() >= FIRST_THAT_ADDS));
       if (guard.needsCoordinator()) {
-        verifyAndCommit(call, request, offsets.id().topicPartition(), guard);
+        verifyAndCommit(call, request, checked, offsets.id().topicPartition(), guard);
       } else {
-        commit(call, request, guard);
+        commit(call, request, checked, guard);
       }
     } catch (ApiException e) {
-      refuse(call, request, Errors.forException(e));
+      refuse(call, checked, Errors.forException(e));
     }
   }
 
@@ -135,6 +148,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
   private void verifyAndCommit(
       Call call,
       TxnOffsetCommitRequestData request,
+      Checked checked,
       TopicPartition partition,
       VerificationGuard guard) {
     VerificationErrors told =
@@ -157,25 +171,25 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
                       ? errors.getOrDefault(partition, Errors.NONE)
                       : Errors.UNKNOWN_SERVER_ERROR;
               if (error == Errors.NONE) {
-                commit(call, request, guard);
+                commit(call, request, checked, guard);
               } else {
-                refuse(call, request, Errors.forException(told.toClientException(error)));
+                refuse(call, checked, Errors.forException(told.toClientException(error)));
               }
             });
   }
 
-  private void commit(Call call, TxnOffsetCommitRequestData request, VerificationGuard guard) {
+  private void commit(
+      Call call, TxnOffsetCommitRequestData request, Checked checked, VerificationGuard guard) {
     Producer producer = new Producer(request.producerId(), request.producerEpoch());
     commits.commit(
         call,
-        toOffsetCommitRequest(request),
-        call.version() >= FIRST_WITH_TOPIC_IDS ? OffsetCommits.FIRST_WITH_TOPIC_IDS : OLD_ERRORS,
+        checked,
         Optional.of(new OpenTransaction(producer, Optional.of(guard))),
         TxnOffsetCommitHandler::toResponse);
   }
 
-  private static void refuse(Call call, TxnOffsetCommitRequestData request, Errors error) {
-    call.respond(toResponse(OffsetCommits.refusal(toOffsetCommitRequest(request), error)));
+  private static void refuse(Call call, Checked checked, Errors error) {
+    call.respond(toResponse(checked.failure(error)));
   }
 
   /** Converts a TxnOffsetCommit request to an OffsetCommit request with the same offsets. */

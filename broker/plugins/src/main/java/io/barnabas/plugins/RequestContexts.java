@@ -2,6 +2,7 @@ package io.barnabas.plugins;
 
 import io.barnabas.net.BuiltPrincipal;
 import io.barnabas.net.Client;
+import io.barnabas.net.Origin;
 import io.barnabas.net.RequestHeading;
 import io.barnabas.settings.ListenerSettings;
 import io.barnabas.settings.NodeSettings;
@@ -26,7 +27,8 @@ record RequestContexts(NodeSettings settings, Optional<BuilderFactory> serde) {
    * principal builder.
    */
   RequestContext of(Client client, RequestHeading request) throws Exception {
-    String listener = client.listenerName();
+    // Kafka's controller knows neither the port nor the library of a forwarded request's client.
+    boolean isAtController = client.origin() instanceof Origin.Controller;
     int port = client.remoteAddress().getPort();
     return new RequestContext(
         new RequestHeader(
@@ -39,12 +41,34 @@ record RequestContexts(NodeSettings settings, Optional<BuilderFactory> serde) {
                 port,
                 client.connectionId()),
         address(client),
-        Optional.of(port).filter(known -> known > 0),
+        Optional.of(port).filter(known -> known > 0 && !isAtController),
         principal(client),
-        new ListenerName(listener),
-        protocol(settings, listener).orElse(SecurityProtocol.PLAINTEXT),
-        new ClientInformation(client.software().name(), client.software().version()),
+        new ListenerName(
+            isAtController ? settings.controllerListenerName() : client.listenerName()),
+        protocolOf(client),
+        isAtController
+            ? ClientInformation.EMPTY
+            : new ClientInformation(client.software().name(), client.software().version()),
         /* fromPrivilegedListener= */ false);
+  }
+
+  /**
+   * Returns the security protocol of a client's origin. It never guesses, because an authorizer may
+   * trust a protocol that only one listener has. A standalone node has no connections to a
+   * controller, so it names the protocol of the client's own listener.
+   */
+  private SecurityProtocol protocolOf(Client client) {
+    Optional<SecurityProtocol> ofOrigin =
+        switch (client.origin()) {
+          case Origin.Controller() when settings.cluster().hasQuorum() ->
+              protocol(settings, settings.controllerListenerName());
+          case Origin.Controller(), Origin.Listener() -> Optional.empty();
+          case Origin.SchemaRegistry(var httpProtocol) -> httpProtocol;
+        };
+    return ofOrigin
+        .or(() -> protocol(settings, client.listenerName()))
+        .orElseThrow(
+            () -> new IllegalStateException("No protocol is known for " + client.listenerName()));
   }
 
   private KafkaPrincipal principal(Client client) throws Exception {

@@ -4,6 +4,8 @@ import io.barnabas.api.Lifecycle;
 import io.barnabas.api.Operation;
 import io.barnabas.api.OperationAcl;
 import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import io.barnabas.net.Origin;
 import io.barnabas.net.http.HttpServer;
 import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.reports.schemas.SchemaResponse;
@@ -90,6 +92,7 @@ public final class SchemaRegistry implements AutoCloseable {
 
   CompletableFuture<SchemaResponse> serve(SchemaRequest request, Call call) {
     CompletableFuture<SchemaResponse> response = new CompletableFuture<>();
+    Client client = call.client().withOrigin(new Origin.SchemaRegistry(Optional.empty()));
     node.world()
         .threads()
         .startVirtual(
@@ -97,7 +100,7 @@ public final class SchemaRegistry implements AutoCloseable {
             () ->
                 response.complete(
                     service.serve(
-                        new RestRequest(request, true), call.client(), OPERATION_TIMEOUT_NANOS)));
+                        new RestRequest(request, true), client, OPERATION_TIMEOUT_NANOS)));
     return response;
   }
 

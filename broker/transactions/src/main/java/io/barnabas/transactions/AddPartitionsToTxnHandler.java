@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -105,11 +106,13 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
    */
   private CompletableFuture<Map<TopicPartition, Errors>> add(
       AddPartitionsToTxnTransaction asked, Call call) {
-    Map<TopicPartition, Errors> errors = check(asked, call);
+
     boolean isOfClient = call.version() < FIRST_OF_BROKERS;
     String id = asked.transactionalId();
-    if (isOfClient
-        && !call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
+    boolean mayUseId =
+        !isOfClient || call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
+    Map<TopicPartition, Errors> errors = check(asked, topic -> mayUseId && mayWrite(topic, call));
+    if (!mayUseId) {
       errors.replaceAll((partition, error) -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     } else if (id.isEmpty()) {
       errors.replaceAll((partition, error) -> Errors.INVALID_REQUEST);
@@ -137,14 +140,15 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
    * Checks that each requested partition exists and may be written to, and returns its error or
    * NONE.
    */
-  private Map<TopicPartition, Errors> check(AddPartitionsToTxnTransaction asked, Call call) {
+  private Map<TopicPartition, Errors> check(
+      AddPartitionsToTxnTransaction asked, Predicate<String> isWritable) {
     ClusterImage image = images.get();
     Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
     for (AddPartitionsToTxnTopic topic : asked.topics()) {
       Optional<TopicImage> found = image.topicByName(topic.name());
       // The coordinator keeps the name, so it shares the image's string.
       String name = found.map(TopicImage::name).orElse(topic.name());
-      boolean mayWrite = mayWrite(name, call);
+      boolean mayWrite = isWritable.test(name);
       for (int number : topic.partitions()) {
         boolean exists = found.isPresent() && found.get().partitions().containsKey(number);
         errors.put(

@@ -49,7 +49,8 @@ final class DescribeTransactionsHandler extends Handler<DescribeTransactionsRequ
       described
           .topics()
           .removeIf(topic ->
-              !access.allowsInListing(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
+              !access.allowsInLoggedListing(
+                  AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
       return described;
     } catch (ApiException e) {
       return refusal(id, Errors.forException(e));

@@ -49,7 +49,7 @@ final class ListTransactionsHandler extends Handler<ListTransactionsRequestData>
         response
             .transactionStates()
             .removeIf(each ->
-                !access.allowsInListing(
+                !access.allowsInLoggedListing(
                     AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, each.transactionalId()));
       }
     } catch (ApiException e) {

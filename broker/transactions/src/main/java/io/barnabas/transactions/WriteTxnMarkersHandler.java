@@ -147,7 +147,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
       return known.transactionsOf(producers).join().stream()
           .filter(each ->
               !call.access()
-                  .allowsInListing(
+                  .wouldAllow(
                       AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, each.transactionalId()))
           .toList();
     } catch (CompletionException e) {

@@ -29,6 +29,31 @@ public interface Access {
   }
 
   /**
+   * Checks like {@link #allowsInListing}, for the listings in which Kafka tells its authorizer to
+   * log denials. A plug-in is told the same, but the node itself reports no refusal.
+   */
+  default boolean allowsInLoggedListing(AclOperation operation, ResourceType type, String name) {
+    return allowsInListing(operation, type, name);
+  }
+
+  /**
+   * Returns whether the client would be allowed an operation that its request does not perform.
+   * Neither verdict is logged, so that an audit shows only what clients have done.
+   */
+  default boolean wouldAllow(AclOperation operation, ResourceType type, String name) {
+    return allowsInListing(operation, type, name);
+  }
+
+  /**
+   * Returns the permissions for the few checks that Kafka makes before it forwards a request. They
+   * name the client's own listener to an authorizer, so only the node that holds the client's
+   * connection can make them.
+   */
+  default Access atClientListener() {
+    return this;
+  }
+
+  /**
    * Returns whether an ACL explicitly denies the operation, as opposed to no ACL allowing it.
    * Nothing is logged.
    */

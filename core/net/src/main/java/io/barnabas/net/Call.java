@@ -11,6 +11,11 @@ public interface Call {
   /** Returns the API version in which the client sent the request. */
   short version();
 
+  /** Returns the correlation ID from the request header, or 0 if the call has no header. */
+  default int correlationId() {
+    return 0;
+  }
+
   /** Returns the client id from the request header, or an empty string if the header has none. */
   String clientId();
 

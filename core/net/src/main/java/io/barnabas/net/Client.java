@@ -18,6 +18,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * @param browser if the client is the web console, the address of the browser on whose behalf it
  *     acts. The address comes from the client id, so it is for display only and grants nothing
  * @param built present if a plug-in has built the principal
+ * @param origin determines the listener and the security protocol that an authorizer is told
  */
 public record Client(
     long connectionId,
@@ -27,7 +28,8 @@ public record Client(
     KafkaPrincipal principal,
     ClientSoftware software,
     Optional<String> browser,
-    Optional<BuiltPrincipal> built) {
+    Optional<BuiltPrincipal> built,
+    Origin origin) {
 
   /** The start of the web console's client id. The address of the user's browser follows it. */
   public static final String CONSOLE_ID_PREFIX = "barnabas-console@";
@@ -53,7 +55,8 @@ public record Client(
         principal,
         ClientSoftware.UNKNOWN,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        new Origin.Listener());
   }
 
   /** Creates an anonymous client, which has not authenticated. */
@@ -97,7 +100,8 @@ public record Client(
         proved,
         software,
         browser,
-        Optional.empty());
+        Optional.empty(),
+        origin);
   }
 
   public Client withPrincipal(BuiltPrincipal proved) {
@@ -109,12 +113,39 @@ public record Client(
         proved.plain(),
         software,
         browser,
-        Optional.of(proved));
+        Optional.of(proved),
+        origin);
+  }
+
+  public Client withOrigin(Origin other) {
+    return new Client(
+        connectionId,
+        listenerName,
+        localAddress,
+        remoteAddress,
+        principal,
+        software,
+        browser,
+        built,
+        other);
+  }
+
+  /** Returns this client as the sender of a request that the active controller decides. */
+  public Client atController() {
+    return withOrigin(new Origin.Controller());
   }
 
   public Client withSoftware(ClientSoftware named) {
     return new Client(
-        connectionId, listenerName, localAddress, remoteAddress, principal, named, browser, built);
+        connectionId,
+        listenerName,
+        localAddress,
+        remoteAddress,
+        principal,
+        named,
+        browser,
+        built,
+        origin);
   }
 
   /**
@@ -132,7 +163,8 @@ public record Client(
             principal,
             software,
             Optional.of(console.group(1)),
-            built)
+            built,
+            origin)
         : this;
   }
 
@@ -153,7 +185,8 @@ public record Client(
                   principal,
                   software,
                   browser,
-                  built))
+                  built,
+                  origin))
           : Optional.empty();
     } catch (IllegalArgumentException _) {
       // The console sends only valid addresses, so this is another client.

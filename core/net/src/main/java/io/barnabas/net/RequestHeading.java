@@ -15,8 +15,16 @@ public interface RequestHeading {
 
   /** Creates the header of a request whose correlation ID is unknown. */
   static RequestHeading of(ApiKeys api, short version, String clientId) {
+    return of(api, version, 0, clientId);
+  }
+
+  static RequestHeading of(ApiKeys api, Call call) {
+    return of(api, call.version(), call.correlationId(), call.clientId());
+  }
+
+  private static RequestHeading of(ApiKeys api, short version, int correlationId, String clientId) {
     record Known(ApiKeys api, short version, int correlationId, String clientId)
         implements RequestHeading {}
-    return new Known(api, version, 0, clientId);
+    return new Known(api, version, correlationId, clientId);
   }
 }

@@ -1,6 +1,7 @@
 package io.barnabas.api.audit;
 
 import io.barnabas.net.Client;
+import io.barnabas.net.Origin;
 import io.barnabas.world.Printable;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,22 +32,6 @@ public record AuditRecord(
   private static final String SCHEMA_REGISTRY = "SchemaRegistry";
 
   /**
-   * Returns a copy of the client that marks its audit records as requests to the schema registry,
-   * which is not a Kafka API.
-   */
-  public static Client atSchemaRegistry(Client client) {
-    return new Client(
-        client.connectionId(),
-        SCHEMA_REGISTRY,
-        client.localAddress(),
-        client.remoteAddress(),
-        client.principal(),
-        client.software(),
-        client.browser(),
-        client.built());
-  }
-
-  /**
    * Returns the key by which refusals are rate-limited: the principal and its host. The host is
    * needed because all failed authentications have the same principal.
    */
@@ -60,7 +45,8 @@ public record AuditRecord(
     fields.put("principal", client.principal().toString());
     fields.put("address", client.host());
     client.browser().ifPresent(address -> fields.put("console", address));
-    fields.put("api", client.listenerName().equals(SCHEMA_REGISTRY) ? SCHEMA_REGISTRY : api.name);
+    fields.put(
+        "api", client.origin() instanceof Origin.SchemaRegistry ? SCHEMA_REGISTRY : api.name);
     fields.put("operation", operation);
     fields.put("resource", resource);
     fields.put("outcome", outcome);

@@ -3,6 +3,7 @@ package io.barnabas.api.forwarding;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
+import io.barnabas.net.RequestHeading;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,14 +15,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 final class CapturedCall implements Call {
   private final short version;
+  private final int correlationId;
   private final String clientId;
   private final Client client;
   private final Access access;
   private final CompletableFuture<ApiMessage> result = new CompletableFuture<>();
 
-  CapturedCall(short version, String clientId, Client client, Access access) {
-    this.version = version;
-    this.clientId = clientId;
+  CapturedCall(RequestHeading heading, Client client, Access access) {
+    version = heading.version();
+    correlationId = heading.correlationId();
+    clientId = heading.clientId();
     this.client = client;
     this.access = access;
   }
@@ -37,6 +40,11 @@ final class CapturedCall implements Call {
   @Override
   public short version() {
     return version;
+  }
+
+  @Override
+  public int correlationId() {
+    return correlationId;
   }
 
   @Override

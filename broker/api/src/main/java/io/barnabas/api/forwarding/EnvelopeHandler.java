@@ -2,6 +2,7 @@ package io.barnabas.api.forwarding;
 
 import io.barnabas.api.Handler;
 import io.barnabas.control.Controller;
+import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
@@ -90,7 +91,10 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     }
   }
 
-  /** Reconstructs the original client from the principal and the address in the Envelope. */
+  /**
+   * Reconstructs the original client from the principal and the address in the Envelope. The client
+   * does not inherit the listener at which the Envelope has arrived.
+   */
   private static Client client(EnvelopeRequestData envelope, Client node)
       throws UnknownHostException {
     KafkaPrincipal principal = Principals.read(envelope.requestPrincipal());
@@ -100,11 +104,12 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     }
     Client client =
         new Client(
-            node.connectionId(),
-            node.listenerName(),
-            node.localAddress(),
-            Principals.readAddress(envelope.clientHostAddress()),
-            principal);
+                node.connectionId(),
+                ControllerEndpoints.CONTROLLER_LISTENER,
+                node.localAddress(),
+                Principals.readAddress(envelope.clientHostAddress()),
+                principal)
+            .atController();
     Optional<byte[]> built = TaggedField.BUILT_PRINCIPAL.find(envelope);
     return built.isPresent()
         ? client.withPrincipal(

@@ -28,7 +28,7 @@ public final class ForwardInterceptor<Q extends ApiMessage> extends Handler<Q> {
   @Override
   public void handle(Q request, Call call) {
     EnclosedRequest enclosed =
-        new EnclosedRequest(api(), call.version(), 0, call.clientId(), request);
+        new EnclosedRequest(api(), call.version(), call.correlationId(), call.clientId(), request);
     CompletableFuture<ApiMessage> _ =
         forwarder
             .forward(handler, enclosed, call.client())

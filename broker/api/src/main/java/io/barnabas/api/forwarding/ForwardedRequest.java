@@ -224,7 +224,7 @@ final class ForwardedRequest {
     short known = versions.newestCommonVersion(request.api(), request.version());
     ByteBuffer bytes = enclosed;
     if (bytes == null || known != enclosedVersion) {
-      bytes = EnclosedRequest.write(request.api(), known, request.clientId(), request.message());
+      bytes = request.write(known);
       enclosed = bytes;
       enclosedVersion = known;
     }

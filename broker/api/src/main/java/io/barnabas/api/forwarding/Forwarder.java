@@ -91,8 +91,9 @@ public final class Forwarder {
    */
   public CompletableFuture<ApiMessage> forward(
       ApiHandler<?> handler, EnclosedRequest request, Client client) {
-    Access access = admission.accessFor(client, request, ClientActivity.NONE);
-    return startForwarding(handler, request, client, access, Way.ENVELOPE);
+    Client sender = client.atController();
+    Access access = admission.accessFor(sender, request, ClientActivity.NONE);
+    return startForwarding(handler, request, sender, access, Way.ENVELOPE);
   }
 
   /**
@@ -112,7 +113,7 @@ public final class Forwarder {
    */
   public static CompletableFuture<ApiMessage> executeLocally(
       ApiHandler<?> handler, EnclosedRequest request, Client client, Access access) {
-    CapturedCall call = new CapturedCall(request.version(), request.clientId(), client, access);
+    CapturedCall call = new CapturedCall(request, client, access);
     try {
       castToAnyMessage(handler).handle(request.message(), call);
     } catch (RuntimeException | Error e) {

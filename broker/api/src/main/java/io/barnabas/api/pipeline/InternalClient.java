@@ -53,7 +53,7 @@ public final class InternalClient {
    * @return the response, which has an error if no controller is active
    */
   public CompletableFuture<ApiMessage> sendToController(ApiMessage request) {
-    EnclosedRequest enclosed = inNewestVersion("node-" + nodeId, request);
+    EnclosedRequest enclosed = inNewestVersion(0, "node-" + nodeId, request);
     Client node =
         new Client(-1, "", NO_CONNECTION, NO_CONNECTION, new KafkaPrincipal("Node", "" + nodeId));
     return pipeline.audit(enclosed, node, pipeline.forwardOwn(enclosed, SELF));
@@ -64,14 +64,14 @@ public final class InternalClient {
    * apply, and the request is audited.
    */
   public CompletableFuture<ApiMessage> sendToControllerFor(Call call, ApiMessage request) {
-    EnclosedRequest enclosed = inNewestVersion(call.clientId(), request);
+    EnclosedRequest enclosed = inNewestVersion(call.correlationId(), call.clientId(), request);
     return pipeline.audit(enclosed, call.client(), pipeline.forward(enclosed, call.client()));
   }
 
-  private EnclosedRequest inNewestVersion(String clientId, ApiMessage request) {
+  private EnclosedRequest inNewestVersion(int correlationId, String clientId, ApiMessage request) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     return new EnclosedRequest(
-        api, pipeline.route(api).handler().newestVersion(), 0, clientId, request);
+        api, pipeline.route(api).handler().newestVersion(), correlationId, clientId, request);
   }
 
   /**

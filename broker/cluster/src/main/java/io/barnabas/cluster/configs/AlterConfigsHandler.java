@@ -49,7 +49,7 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
     return new AlteredConfigs(resource.resourceType(), resource.resourceName(), ops);
   }
 
-  private static AlterConfigsResponseData toResponse(List<AlteredConfigs.Response> responses) {
+  static AlterConfigsResponseData toResponse(List<AlteredConfigs.Response> responses) {
     AlterConfigsResponseData response = new AlterConfigsResponseData();
     for (AlteredConfigs.Response one : responses) {
       response

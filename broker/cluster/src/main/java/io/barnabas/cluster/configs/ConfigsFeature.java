@@ -50,10 +50,13 @@ public record ConfigsFeature(
     return List.of(
         Route.local(new DescribeConfigsHandler(images, settings)),
         Route.local(new ListConfigResourcesHandler(images)),
-        Route.forwarded(new AlterConfigsHandler(configs)).audited(auditor),
+        Route.forwarded(new AlterConfigsHandler(configs))
+            .audited(auditor)
+            .onArrival(BrokerConfigsCheck::ofAlterConfigs),
         Route.forwarded(new IncrementalAlterConfigsHandler(configs))
             .audited(auditor)
-            .onArrival(this::withNodeLocalHandlers),
+            .onArrival(
+                next -> BrokerConfigsCheck.ofIncrementalAlterConfigs(withNodeLocalHandlers(next))),
         Route.local(new DescribeClientQuotasHandler(images)),
         Route.forwarded(new AlterClientQuotasHandler(writer)).audited(new QuotaChanges()));
   }

@@ -87,7 +87,7 @@ record DeadLetterAcls(
 
   private CompletableFuture<Optional<Response>> checkReadOnSourceTopics(AlteredConfigs group) {
     if (image.topicIds().keySet().stream()
-        .allMatch(topic -> access.allowsInListing(AclOperation.READ, ResourceType.TOPIC, topic))) {
+        .allMatch(topic -> access.wouldAllow(AclOperation.READ, ResourceType.TOPIC, topic))) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return topicsOfGroup

@@ -76,7 +76,7 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
     own.forEach(one -> byName.computeIfAbsent(one.name(), _ -> new ArrayList<>(1)).add(one));
     List<AlteredConfigs.Response> responses = new ArrayList<>();
     for (List<AlteredConfigs> same : byName.values()) {
-      responses.add(changeLevels(same, request.validateOnly(), call.access()));
+      responses.add(changeLevels(same, request.validateOnly(), call.access().atClientListener()));
     }
     IncrementalAlterConfigsResponseData mine = IncrementalAlterConfigsHandler.toResponse(responses);
     if (rest.isEmpty()) {

@@ -73,7 +73,7 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
       Access access,
       List<DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic> forbidden) {
     if (all) {
-      return AccessChecks.showsTopic(access, name);
+      return AccessChecks.showsTopicInLoggedListing(access, name);
     }
     boolean isAllowed = access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
     if (!isAllowed) {

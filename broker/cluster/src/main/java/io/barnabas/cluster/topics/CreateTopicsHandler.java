@@ -18,9 +18,11 @@ import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.world.Randomness;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -75,7 +77,12 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
         access.allowsInListing(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     List<CreateTopics.NewTopic> topics = new ArrayList<>();
     List<CreatableTopicResult> forbidden = new ArrayList<>();
+    Set<String> withHiddenConfigs = new HashSet<>();
     for (CreatableTopic topic : request.topics()) {
+      if (!access.allowsInListing(
+          AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name())) {
+        withHiddenConfigs.add(topic.name());
+      }
       if (mayCreateAll || access.allows(AclOperation.CREATE, ResourceType.TOPIC, topic.name())) {
         topics.add(toNewTopic(topic));
       } else {
@@ -96,9 +103,9 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
                 request.timeoutMs());
     Futures.respondWithReason(
         call,
-        writer.forAccessChecks(access, decided),
+        decided,
         results ->
-            addForbiddenTopics(forbidden, toResponse(results, access))
+            addForbiddenTopics(forbidden, toResponse(results, withHiddenConfigs))
                 .setThrottleTimeMs(quota.throttleTimeMs()),
         (error, reason) -> addForbiddenTopics(forbidden, refusal(topics, error, reason)));
   }
@@ -156,7 +163,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   }
 
   private CreateTopicsResponseData toResponse(
-      List<CreateTopics.TopicResult> results, Access access) {
+      List<CreateTopics.TopicResult> results, Set<String> withHiddenConfigs) {
     CreateTopicsResponseData response = new CreateTopicsResponseData();
     ConfigDescriber describer = new ConfigDescriber(settings, images.get());
     for (CreateTopics.TopicResult result : results) {
@@ -167,9 +174,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
               .setErrorCode(result.error().code())
               .setErrorMessage(result.message().orElse(null));
       boolean isCreated = result.error() == Errors.NONE;
-      if (isCreated
-          && !access.allowsInListing(
-              AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, result.name())) {
+      if (isCreated && withHiddenConfigs.contains(result.name())) {
         topic.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
       } else {
         topic

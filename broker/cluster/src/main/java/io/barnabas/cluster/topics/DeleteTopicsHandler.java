@@ -152,11 +152,14 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
       return Verdict.UNKNOWN;
     }
     if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name.get())) {
-      return Verdict.HIDDEN;
+      // As in Kafka, a client that knows the topic's ID needs only DELETE.
+      boolean mayDelete =
+          access.allowsInLoggedListing(AclOperation.DELETE, ResourceType.TOPIC, name.get());
+      return byId && mayDelete ? Verdict.ALLOWED : Verdict.HIDDEN;
     }
     if (image.topicByName(name.get()).isEmpty()) {
       boolean mayDelete =
-          access.allowsInListing(AclOperation.DELETE, ResourceType.TOPIC, name.get());
+          access.allowsInLoggedListing(AclOperation.DELETE, ResourceType.TOPIC, name.get());
       return mayDelete ? Verdict.ALLOWED : Verdict.UNKNOWN;
     }
     boolean mayDelete = access.allows(AclOperation.DELETE, ResourceType.TOPIC, name.get());

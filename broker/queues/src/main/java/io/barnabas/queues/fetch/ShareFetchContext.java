@@ -56,7 +56,8 @@ public record ShareFetchContext(
         .topicById(key.topicId())
         .filter(topic -> topic.partitions().containsKey(key.partition()))
         .filter(topic ->
-            call.access().allowsInListing(AclOperation.READ, ResourceType.TOPIC, topic.name()))
+            call.access()
+                .allowsInLoggedListing(AclOperation.READ, ResourceType.TOPIC, topic.name()))
         .isPresent();
   }
 

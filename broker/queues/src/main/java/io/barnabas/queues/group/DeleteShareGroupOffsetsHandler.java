@@ -1,9 +1,10 @@
 package io.barnabas.queues.group;
 
 import io.barnabas.api.Handler;
-import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -35,6 +36,13 @@ final class DeleteShareGroupOffsetsHandler extends Handler<DeleteShareGroupOffse
       call.respond(refusal(error));
       return;
     }
+    Map<String, Boolean> mayRead = new LinkedHashMap<>();
+    request
+        .topics()
+        .forEach(it ->
+            mayRead.computeIfAbsent(
+                it.topicName(),
+                name -> call.access().allows(AclOperation.READ, ResourceType.TOPIC, name)));
     Set<Uuid> stored;
     try {
       stored = groups.coordinator().readNewest(id, state -> ShareReads.topics(state, id).keySet());
@@ -43,11 +51,7 @@ final class DeleteShareGroupOffsetsHandler extends Handler<DeleteShareGroupOffse
       return;
     }
     var results =
-        request.topics().stream()
-            .map(it -> it.topicName())
-            .distinct()
-            .map(name -> check(name, stored, call.access()))
-            .toList();
+        mayRead.entrySet().stream().map(it -> check(it.getKey(), it.getValue(), stored)).toList();
     var response = new DeleteShareGroupOffsetsResponseData().setResponses(results);
     if (results.stream()
         .allMatch(it -> it.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())) {
@@ -65,11 +69,11 @@ final class DeleteShareGroupOffsetsHandler extends Handler<DeleteShareGroupOffse
   }
 
   private DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic check(
-      String name, Set<Uuid> stored, Access access) {
+      String name, boolean mayRead, Set<Uuid> stored) {
     var result =
         new DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic()
             .setTopicName(name);
-    if (!access.allows(AclOperation.READ, ResourceType.TOPIC, name)) {
+    if (!mayRead) {
       Errors error = Errors.TOPIC_AUTHORIZATION_FAILED;
       return result.setErrorCode(error.code()).setErrorMessage(error.message());
     }

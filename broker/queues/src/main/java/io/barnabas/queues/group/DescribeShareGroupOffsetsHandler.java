@@ -82,6 +82,11 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
     if (error != Errors.NONE) {
       return CompletableFuture.completedFuture(refused(id, error));
     }
+    Access access = isFromNode ? Access.UNLIMITED : call.access();
+    var named =
+        Optional.ofNullable(asked.topics())
+            .map(all ->
+                all.stream().map(it -> topic(it.topicName(), it.partitions(), access)).toList());
     Map<Uuid, ShareTopic> known;
     try {
       known = groups.coordinator().read(id, state -> ShareReads.topics(state, id));
@@ -94,8 +99,7 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
     var group =
         new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup()
             .setGroupId(id)
-            .setTopics(
-                topics(asked, known.values(), isFromNode ? Access.UNLIMITED : call.access()));
+            .setTopics(named.orElseGet(() -> allTopics(known.values(), access)));
     List<TopicIdPartition> stored = new ArrayList<>();
     for (var topic : group.topics()) {
       ShareTopic shared = known.get(topic.topicId());
@@ -119,19 +123,12 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
         new SharePositions(Map.of()));
   }
 
-  private List<DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic> topics(
-      DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup asked,
-      Collection<ShareTopic> known,
-      Access access) {
-    if (asked.topics() != null) {
-      return asked.topics().stream()
-          .map(it -> topic(it.topicName(), it.partitions(), access))
-          .toList();
-    }
+  private List<DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic>
+      allTopics(Collection<ShareTopic> known, Access access) {
     ClusterImage image = groups.coordinator().image();
     return known.stream()
         .filter(it -> !it.initialized().isEmpty() && image.topicById(it.id()).isPresent())
-        .filter(it -> AccessChecks.showsTopic(access, it.name()))
+        .filter(it -> AccessChecks.showsTopicInLoggedListing(access, it.name()))
         .map(it -> topic(it.name(), it.initialized(), access))
         .toList();
   }

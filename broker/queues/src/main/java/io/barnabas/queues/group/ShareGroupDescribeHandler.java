@@ -7,6 +7,7 @@ import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.LinkedHashSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
@@ -29,28 +30,32 @@ final class ShareGroupDescribeHandler extends Handler<ShareGroupDescribeRequestD
     var response = new ShareGroupDescribeResponseData();
     for (String id : new LinkedHashSet<>(request.groupIds())) {
       Errors error = groups.check(call, AclOperation.DESCRIBE, id);
-      DescribedGroup group =
-          error == Errors.NONE ? describe(id, call.access()) : refused(id, error.exception());
+      DescribedGroup group = error == Errors.NONE ? describe(id) : refused(id, error.exception());
       if (request.includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
         group.setAuthorizedOperations(AuthorizedOperations.onGroup(call.access(), id));
       }
-      response.groups().add(group);
+      response.groups().add(refuseIfTopicsHidden(group, call.access()));
     }
     call.respond(response);
   }
 
   /**
-   * Describes a share group, or returns TOPIC_AUTHORIZATION_FAILED if a member is assigned a topic
+   * Returns the group's description, or TOPIC_AUTHORIZATION_FAILED if a member is assigned a topic
    * that the client may not describe.
    */
-  private DescribedGroup describe(String id, Access access) {
+  private static DescribedGroup refuseIfTopicsHidden(DescribedGroup group, Access access) {
+    Stream<String> topics =
+        group.members().stream()
+            .flatMap(member -> member.assignment().topicPartitions().stream())
+            .map(topic -> topic.topicName());
+    return AccessChecks.allowsDescribingAll(access, topics)
+        ? group
+        : refused(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED.exception());
+  }
+
+  private DescribedGroup describe(String id) {
     try {
-      DescribedGroup group = ShareReads.describe(groups.coordinator().read(id, all -> all), id);
-      boolean isVisible =
-          group.members().stream()
-              .flatMap(member -> member.assignment().topicPartitions().stream())
-              .allMatch(topic -> AccessChecks.showsTopic(access, topic.topicName()));
-      return isVisible ? group : refused(id, Errors.TOPIC_AUTHORIZATION_FAILED.exception());
+      return ShareReads.describe(groups.coordinator().read(id, all -> all), id);
     } catch (ApiException e) {
       return refused(id, e);
     }

@@ -1,5 +1,6 @@
 package io.barnabas.queues.group;
 
+import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.net.Access;
@@ -10,7 +11,6 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * ShareGroupHeartbeat, version 1: a member of a share group joins, sends its subscription, learns
@@ -41,8 +41,7 @@ final class ShareGroupHeartbeatHandler extends Handler<ShareGroupHeartbeatReques
 
   private static boolean maySubscribe(ShareGroupHeartbeatRequestData request, Access access) {
     return request.subscribedTopicNames() == null
-        || request.subscribedTopicNames().stream()
-            .allMatch(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+        || AccessChecks.allowsDescribingAll(access, request.subscribedTopicNames().stream());
   }
 
   private static ApiMessage refusal(Errors error) {

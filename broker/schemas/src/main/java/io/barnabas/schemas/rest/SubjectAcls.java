@@ -60,8 +60,8 @@ public record SubjectAcls(Access access) {
 
   /** Whether the client may consume or produce with the subject's schemas. */
   boolean mayReadOrWrite(String subject) {
-    return access.allowsInListing(AclOperation.READ, ResourceType.TOPIC, topicOf(subject))
-        || access.allowsInListing(AclOperation.WRITE, ResourceType.TOPIC, topicOf(subject));
+    return access.wouldAllow(AclOperation.READ, ResourceType.TOPIC, topicOf(subject))
+        || access.wouldAllow(AclOperation.WRITE, ResourceType.TOPIC, topicOf(subject));
   }
 
   boolean mayDescribe(Identified schema) {

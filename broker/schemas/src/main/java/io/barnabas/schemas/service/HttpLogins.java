@@ -74,9 +74,10 @@ final class HttpLogins {
     try {
       if (header.isPresent() && takesLogins) {
         Login login = login(header.get(), request, reply);
+        Client sender = anonymous.withOrigin(http.origin(/* hasLogin= */ true));
         return login.built().isPresent()
-            ? anonymous.withPrincipal(login.built().get())
-            : anonymous.withPrincipal(login.principal());
+            ? sender.withPrincipal(login.built().get())
+            : sender.withPrincipal(login.principal());
       }
       ofCertificate = withCertificate(anonymous, request);
     } catch (SignInException e) {
@@ -92,7 +93,7 @@ final class HttpLogins {
               "Present a client certificate. For that the node needs https in"
                   + " schema.registry.listener, and listener.name.https.ssl.client.auth.");
     }
-    return ofCertificate;
+    return ofCertificate.withOrigin(http.origin(/* hasLogin= */ false));
   }
 
   private Client withCertificate(Client anonymous, Request request) throws IOException {

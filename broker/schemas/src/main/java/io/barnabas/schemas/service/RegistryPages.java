@@ -46,6 +46,9 @@ public final class RegistryPages implements HttpServer.Pages {
    */
   private static final String TAKES_NEW_FIELDS = "confluent-accept-unknown-properties";
 
+  /** The name of the registry's listener for an authorizer. */
+  private static final String LISTENER_NAME = "SchemaRegistry";
+
   private static final int MAX_BODY_BYTES = 2 << 20;
 
   /**
@@ -93,7 +96,9 @@ public final class RegistryPages implements HttpServer.Pages {
       InetSocketAddress local = http.listener().localAddress();
       Client client =
           logins.authenticate(
-              new Client(-1, "", local, new InetSocketAddress(request.peer(), 0)), request, reply);
+              new Client(-1, LISTENER_NAME, local, new InetSocketAddress(request.peer(), 0)),
+              request,
+              reply);
       refuseWebPages(request.head(), client);
       try (HeapLease held = HeapLease.of(heap)) {
         SchemaResponse response = serve(request, body(request, held), reply, client);

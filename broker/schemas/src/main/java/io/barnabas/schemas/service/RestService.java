@@ -1,6 +1,5 @@
 package io.barnabas.schemas.service;
 
-import io.barnabas.api.audit.AuditRecord;
 import io.barnabas.api.audit.Change;
 import io.barnabas.net.Access;
 import io.barnabas.net.Client;
@@ -91,10 +90,10 @@ public final class RestService {
   /**
    * Serves a request and returns its response. Errors become error responses, not exceptions.
    *
+   * @param client a client whose origin is the schema registry
    * @param timeoutNanos how long temporary failures, such as a failover, are retried
    */
-  public SchemaResponse serve(RestRequest request, Client sender, long timeoutNanos) {
-    Client client = AuditRecord.atSchemaRegistry(sender);
+  public SchemaResponse serve(RestRequest request, Client client, long timeoutNanos) {
     try {
       return withRetries(Routes.find(request), client, nanoTime() + timeoutNanos).response();
     } catch (RestException e) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -118,18 +119,40 @@ public final class PluginAdmission implements Admission {
    */
   private final class PluginAccess implements Access {
     private final AuthorizerPlugin plugin;
+    private final Client connected;
     private final Client client;
     private final RequestHeading request;
     private final ClientActivity activity;
     private final Map<Check, Boolean> verdicts = new ConcurrentHashMap<>();
-    private volatile Optional<String> failure = Optional.empty();
+    private final AtomicReference<Optional<String>> failure;
 
     PluginAccess(
-        AuthorizerPlugin plugin, Client client, RequestHeading request, ClientActivity activity) {
+        AuthorizerPlugin plugin,
+        Client connected,
+        RequestHeading request,
+        ClientActivity activity) {
       this.plugin = plugin;
-      this.client = client;
+      this.connected = connected;
+      // Kafka's controller authorizes these APIs, whichever node of Barnabas checks or serves them.
+      client = request.api().forwardable ? connected.atController() : connected;
       this.request = request;
       this.activity = activity;
+      failure = new AtomicReference<>(Optional.empty());
+    }
+
+    /** Creates the permissions at the client's own listener. A failure of either fails both. */
+    private PluginAccess(PluginAccess ofRequest) {
+      plugin = ofRequest.plugin;
+      connected = ofRequest.connected;
+      client = connected;
+      request = ofRequest.request;
+      activity = ofRequest.activity;
+      failure = ofRequest.failure;
+    }
+
+    @Override
+    public Access atClientListener() {
+      return new PluginAccess(this);
     }
 
     @Override
@@ -139,13 +162,13 @@ public final class PluginAdmission implements Admission {
 
     @Override
     public Optional<String> failure() {
-      return failure;
+      return failure.get();
     }
 
     @Override
     public boolean allows(AclOperation operation, ResourceType type, String name) {
-      boolean isAllowed = decide(new Check(operation, type, name), /* logsDenial= */ true);
-      if (!isAllowed && failure.isEmpty()) {
+      boolean isAllowed = decide(new Check(operation, type, name, Logged.ALWAYS));
+      if (!isAllowed && failure().isEmpty()) {
         recordDenial(operation, type, name, DENIED);
       }
       return isAllowed;
@@ -153,7 +176,17 @@ public final class PluginAdmission implements Admission {
 
     @Override
     public boolean allowsInListing(AclOperation operation, ResourceType type, String name) {
-      return decide(new Check(operation, type, name), /* logsDenial= */ false);
+      return decide(new Check(operation, type, name, Logged.IF_ALLOWED));
+    }
+
+    @Override
+    public boolean allowsInLoggedListing(AclOperation operation, ResourceType type, String name) {
+      return decide(new Check(operation, type, name, Logged.ALWAYS));
+    }
+
+    @Override
+    public boolean wouldAllow(AclOperation operation, ResourceType type, String name) {
+      return decide(new Check(operation, type, name, Logged.NEVER));
     }
 
     /** Counts every denial as explicit, because a plug-in does not say why it denies. */
@@ -179,14 +212,12 @@ public final class PluginAdmission implements Admission {
       return false;
     }
 
-    private boolean decide(Check check, boolean logsDenial) {
+    private boolean decide(Check check) {
       Boolean known = verdicts.get(check);
       if (known != null) {
-        return known && failure.isEmpty();
+        return known && failure().isEmpty();
       }
-      var resource = new ResourcePattern(check.type(), check.name(), PatternType.LITERAL);
-      var action = new Action(check.operation(), resource, 1, true, logsDenial);
-      boolean isAllowed = ask(asker -> plugin.allows(asker, request, action));
+      boolean isAllowed = ask(asker -> plugin.allows(asker, request, check.action()));
       verdicts.put(check, isAllowed);
       return isAllowed;
     }
@@ -197,11 +228,11 @@ public final class PluginAdmission implements Admission {
      */
     private boolean ask(Predicate<Client> question) {
       try {
-        return failure.isEmpty()
+        return failure().isEmpty()
             && question.test(client)
             && client.atBrowser(request.clientId()).stream().allMatch(question);
       } catch (PluginException e) {
-        failure = Optional.of(e.reason());
+        failure.set(Optional.of(e.reason()));
         return false;
       }
     }
@@ -227,8 +258,25 @@ public final class PluginAdmission implements Admission {
     }
   }
 
-  private record Check(AclOperation operation, ResourceType type, String name)
+  /** Which verdicts the plug-in is told to write to its log. */
+  private enum Logged {
+    ALWAYS,
+    IF_ALLOWED,
+    NEVER
+  }
+
+  /** A question to the plug-in. An unlogged one must not stand in for a logged one. */
+  private record Check(AclOperation operation, ResourceType type, String name, Logged logged)
       implements Comparable<Check> {
+    Action action() {
+      return new Action(
+          operation,
+          new ResourcePattern(type, name, PatternType.LITERAL),
+          /* resourceReferenceCount= */ 1,
+          /* logIfAllowed= */ logged != Logged.NEVER,
+          /* logIfDenied= */ logged == Logged.ALWAYS);
+    }
+
     /**
      * Orders checks by name, which keeps a hash map fast if a client chooses names that collide.
      */

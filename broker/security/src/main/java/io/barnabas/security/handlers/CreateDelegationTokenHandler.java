@@ -4,6 +4,7 @@ import io.barnabas.api.Futures;
 import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.audit.Change;
 import io.barnabas.control.identity.NewIds;
+import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.security.commands.CreateDelegationToken;
@@ -43,10 +44,16 @@ final class CreateDelegationTokenHandler
   }
 
   @Override
+  boolean isAuthorized(CreateDelegationTokenRequestData request, Client client, Access access) {
+    KafkaPrincipal owner = owner(request, client);
+    return owner.equals(client.principal())
+        || access.allows(AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString());
+  }
+
+  @Override
   void handleChecked(CreateDelegationTokenRequestData request, Call call) {
     KafkaPrincipal owner = owner(request, call.client());
-    if (!owner.equals(call.client().principal())
-        && !call.access().allows(AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString())) {
+    if (!isAuthorized(request, call.client(), call.access())) {
       call.respond(refusal(request, call, Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED));
     } else if (!namesOnlyUsers(request, owner)) {
       call.respond(refusal(request, call, Errors.INVALID_PRINCIPAL_TYPE));

@@ -5,6 +5,7 @@ import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.audit.Change;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.Command;
+import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.security.credentials.DelegationTokens;
@@ -75,6 +76,11 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
    */
   final DelegationTokens tokens() {
     return tokens.orElseThrow();
+  }
+
+  /** Returns whether these permissions suffice for the request, whichever tokens exist. */
+  boolean isAuthorized(Q request, Client client, Access access) {
+    return true;
   }
 
   /** Whether the request names a token by bytes that cannot be an HMAC. */

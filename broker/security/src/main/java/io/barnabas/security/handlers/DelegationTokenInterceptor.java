@@ -60,14 +60,18 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
       return;
     }
     Function<ApiMessage, List<Change>> changes = handler.changes(request, call.client());
-    next.handle(
-        request,
+    Call audited =
         new InterceptedCall(
             call,
             response -> {
               audit.logChanges(call.client(), api(), changes.apply(response));
               call.respond(response);
-            }));
+            });
+    if (handler.isAuthorized(request, call.client(), call.access().atClientListener())) {
+      next.handle(request, audited);
+    } else {
+      audited.respond(handler.refusal(request, call, Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED));
+    }
   }
 
   private Errors check(Q request, Client client) {

@@ -79,8 +79,8 @@ final class DescribeDelegationTokenHandler
   }
 
   private static boolean mayDescribeToken(Access access, String id, DelegationTokenImage token) {
-    return access.allowsInListing(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, id)
-        || access.allowsInListing(
+    return access.allowsInLoggedListing(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, id)
+        || access.allowsInLoggedListing(
             AclOperation.DESCRIBE_TOKENS, ResourceType.USER, user(token.owner()).toString());
   }
 

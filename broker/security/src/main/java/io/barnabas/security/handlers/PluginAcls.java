@@ -49,9 +49,7 @@ record PluginAcls(
       Call call, List<AclBinding> acls) {
     return plugin
         .createAcls(
-            call.client(),
-            RequestHeading.of(ApiKeys.CREATE_ACLS, call.version(), call.clientId()),
-            acls)
+            call.client().atController(), RequestHeading.of(ApiKeys.CREATE_ACLS, call), acls)
         .thenApply(results ->
             results.stream()
                 .map(each ->
@@ -64,9 +62,7 @@ record PluginAcls(
       Call call, List<AclBindingFilter> filters) {
     return plugin
         .deleteAcls(
-            call.client(),
-            RequestHeading.of(ApiKeys.DELETE_ACLS, call.version(), call.clientId()),
-            filters)
+            call.client().atController(), RequestHeading.of(ApiKeys.DELETE_ACLS, call), filters)
         .thenApply(results -> results.stream().map(PluginAcls::filterResult).toList());
   }
 

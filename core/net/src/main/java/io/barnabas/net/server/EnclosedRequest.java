@@ -18,14 +18,17 @@ public record EnclosedRequest(
     ApiKeys api, short version, int correlationId, String clientId, ApiMessage message)
     implements RequestHeading {
 
-  public static ByteBuffer write(ApiKeys api, short version, String clientId, ApiMessage message) {
-    RequestHeader header = new RequestHeader(api, version, clientId, 0);
+  /**
+   * Serializes the request with its header in the given version, which may be older than its own.
+   */
+  public ByteBuffer write(short inVersion) {
+    RequestHeader header = new RequestHeader(api, inVersion, clientId, correlationId);
     ObjectSerializationCache cache = new ObjectSerializationCache();
-    int size = header.data().size(cache, header.headerVersion()) + message.size(cache, version);
+    int size = header.data().size(cache, header.headerVersion()) + message.size(cache, inVersion);
     ByteBuffer bytes = ByteBuffer.allocate(size);
     ByteBufferAccessor out = new ByteBufferAccessor(bytes);
     header.data().write(out, cache, header.headerVersion());
-    message.write(out, cache, version);
+    message.write(out, cache, inVersion);
     return bytes.flip();
   }
 

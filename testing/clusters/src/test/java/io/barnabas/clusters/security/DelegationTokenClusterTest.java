@@ -183,7 +183,7 @@ class DelegationTokenClusterTest {
     short version = api.latestVersion();
     EnvelopeRequestData envelope =
         new EnvelopeRequestData()
-            .setRequestData(EnclosedRequest.write(api, version, clientId, request))
+            .setRequestData(new EnclosedRequest(api, version, 0, clientId, request).write(version))
             .setRequestPrincipal(new DefaultKafkaPrincipalBuilder(null, null).serialize(user))
             .setClientHostAddress(new byte[] {127, 0, 0, 1});
     EnvelopeResponseData response =

@@ -44,7 +44,9 @@ class NodePrincipalsTest {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     EnvelopeRequestData envelope =
         new EnvelopeRequestData()
-            .setRequestData(EnclosedRequest.write(api, api.latestVersion(), "test", request))
+            .setRequestData(
+                new EnclosedRequest(api, api.latestVersion(), 0, "test", request)
+                    .write(api.latestVersion()))
             .setRequestPrincipal(
                 new DefaultKafkaPrincipalBuilder(null, null)
                     .serialize(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user)))
