@@ -207,6 +207,7 @@ class AuthenticationTest {
       assertThat(messages).hasSize(2);
       assertThat(messages.getFirst()).isEqualTo(messages.getLast());
     });
+    assertThat(world.counters().countsOf("failed-authentications").values()).containsExactly(2L);
   }
 
   @Test
