@@ -18,6 +18,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.CreateAclsResponseData;
@@ -60,9 +61,12 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
     List<Optional<CreateAcls.Result>> refused = new ArrayList<>();
     for (AclCreation creation : request.creations()) {
       try {
-        bindings.add(binding(creation));
+        AclBinding binding = binding(creation);
+        // An authorizer plug-in relies on this check, which Kafka makes before it calls one.
+        CreateAcls.validateName(binding.pattern());
+        bindings.add(binding);
         refused.add(Optional.empty());
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException | InvalidRequestException e) {
         String reason = Optional.ofNullable(e.getMessage()).orElse("The ACL is invalid");
         refused.add(
             Optional.of(new CreateAcls.Result(Errors.INVALID_REQUEST, Optional.of(reason))));

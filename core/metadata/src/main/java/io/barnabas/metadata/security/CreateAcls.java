@@ -53,12 +53,8 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
     return new Decision<>(records, results);
   }
 
-  private static void validate(AclBinding binding) {
-    ResourcePattern pattern = binding.pattern();
-    // Kafka's client library already refuses the filter-only values ANY and MATCH.
-    if (binding.isUnknown()) {
-      throw new InvalidRequestException("The ACL is of a kind that the controller does not know");
-    }
+  /** Throws an InvalidRequestException if no resource of the pattern's type can have its name. */
+  public static void validateName(ResourcePattern pattern) {
     if (pattern.name().isEmpty()) {
       throw new InvalidRequestException("Invalid empty resource name");
     }
@@ -67,6 +63,14 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
       throw new InvalidRequestException(
           "The only valid name for the CLUSTER resource is " + Resource.CLUSTER_NAME);
     }
+  }
+
+  private static void validate(AclBinding binding) {
+    // Kafka's client library already refuses the filter-only values ANY and MATCH.
+    if (binding.isUnknown()) {
+      throw new InvalidRequestException("The ACL is of a kind that the controller does not know");
+    }
+    validateName(binding.pattern());
     if (!binding.entry().principal().contains(":")) {
       throw new InvalidRequestException(
           ("Could not parse principal from `%s` (no colon is present separating the principal type"
