@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.explain.ClusterCause;
+import io.barnabas.admin.explain.Severity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,9 +16,17 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +38,8 @@ class AmbiguousNamesTest {
   private static ServedNode node;
   private static Terminal terminal;
   private static Admin kafkaTool;
+
+  @RegisterExtension final Operator operator = new Operator();
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
@@ -136,5 +148,23 @@ class AmbiguousNamesTest {
     assertThat(terminal.output("users list")).contains("\"carol \"");
     assertThat(run("users create carol~" + password).exitCode()).isZero();
     assertThat(run("users delete carol~").output()).contains("Deleted \"carol \".");
+  }
+
+  @ParameterizedTest
+  @CsvSource({ACCOUNT + ", *", "'User:dave ', *", "User:dave, db.example.com"})
+  @Follows(cause = "ACL_MATCHES_NOTHING", command = "acls delete", in = "AclFindings")
+  void explainListsADenialThatAnotherToolHasStored(String principal, String host) {
+    terminal.output("acls create write --deny --topic stored --prefix --user dave");
+    AclBinding denial =
+        new AclBinding(
+            new ResourcePattern(ResourceType.TOPIC, "stored", PatternType.PREFIXED),
+            new AccessControlEntry(principal, host, AclOperation.WRITE, AclPermissionType.DENY));
+    Blocking.await(kafkaTool.createAcls(List.of(denial)).all());
+
+    Operator.Advice advice = operator.sees(terminal, "cluster", ClusterCause.ACL_MATCHES_NOTHING);
+    assertThat(advice.finding().severity()).isEqualTo(Severity.WARNING);
+    advice.follow("acls delete");
+    advice.isResolved();
+    assertThat(terminal.output("acls list --user dave")).contains("topic stored");
   }
 }

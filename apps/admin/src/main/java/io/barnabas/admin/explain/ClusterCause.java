@@ -39,6 +39,10 @@ public enum ClusterCause implements Cause {
   STRAY_FOLDERS(WARNING),
   /** The schema registry's topic has records of another registry that are not served in full. */
   SCHEMAS_UNSUPPORTED(WARNING),
+  /**
+   * ACLs cannot match as intended. The finding is only a note if no enforced denial is affected.
+   */
+  ACL_MATCHES_NOTHING(WARNING),
 
   /**
    * The part of a node's heap for one kind of data is used up. The finding is only a note if no

@@ -164,6 +164,7 @@ public final class ClusterExplainer {
     // Kafka's admin client would wait for a silent broker.
     if (view.members().stream().noneMatch(member -> member.state() == Member.State.SILENT)) {
       notes.addAll(longTransactions(admin));
+      AclFindings.addTo(out, admin);
     }
     notes.forEach(note -> out.finding(note.withSeverity(Severity.NOTE)));
     out.fact(
