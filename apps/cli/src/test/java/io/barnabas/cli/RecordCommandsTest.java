@@ -255,6 +255,26 @@ class RecordCommandsTest {
   }
 
   @Test
+  void aResetRefusesATimestampAndSaysWhatItSkipsAndRepeats() throws Exception {
+    terminal.output("topics create replayed -p 1 -c retention.ms=-1");
+    String line = "{\"value\":\"v\",\"timestamp\":1795266000000}\n";
+    terminal.output("produce replayed --format json " + file(line.repeat(10)));
+    terminal.output("groups reset replayer -t replayed --to 4 --execute");
+
+    assertThat(terminal.errors(2, "groups reset replayer --to 1795266000000 --execute"))
+        .contains("write @1795266000000");
+    assertThat(terminal.errors(2, "consume replayed --until 1795266000"))
+        .contains("write @1795266000000");
+    assertThat(terminal.output("groups reset replayer --to @1795266000000"))
+        .contains("The group skips no records, and reads up to 4 records again.")
+        .doesNotContain("clamped");
+    assertThat(terminal.output("groups reset replayer --to 99"))
+        .contains("newest record of replayed-0, so it is clamped", "skips up to 6 records");
+    assertThat(terminal.output("groups reset replayer --to 99 --json"))
+        .contains("\"skipped\":6,\"repeated\":0", "clamped");
+  }
+
+  @Test
   void consumeSearchesAndSaysHowMuchItHasScanned() throws Exception {
     terminal.output("topics create searched");
     terminal.output(

@@ -4,7 +4,6 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.changes.Effect.Part;
 import io.barnabas.admin.groups.GroupReset;
-import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.OffsetReset;
 import io.barnabas.admin.topics.OffsetTarget;
 import io.barnabas.admin.topics.Topics;
@@ -15,23 +14,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** A reset of a group's offsets. */
-public record OffsetsChange(String group, List<Move> partitions) {
-  /**
-   * The old and the new committed offset in one partition.
-   *
-   * @param then the offset after the reset
-   * @param skipped how many offsets the group will never read. Without a committed offset, they
-   *     count from the log start offset
-   * @param repeated how many offsets the group will read again
-   */
+/**
+ * A reset of a group's offsets.
+ *
+ * @param warnings sentences that name the partitions in which the wanted position was clamped
+ */
+public record OffsetsChange(String group, List<Move> partitions, List<String> warnings) {
+  /** The old and the new committed offset in one partition; see {@link GroupReset.Partition}. */
   public record Move(
       String topic,
       Uuid topicId,
@@ -49,30 +43,22 @@ public record OffsetsChange(String group, List<Move> partitions) {
    */
   public static OffsetsChange plan(
       Admin admin, String group, List<String> choices, OffsetReset reset) {
-    List<GroupReset.Partition> planned =
-        GroupReset.plan(admin, group, choices, "the field 'topics'", reset).partitions();
+    GroupReset plan = GroupReset.plan(admin, group, choices, "the field 'topics'", reset);
+    List<GroupReset.Partition> planned = plan.partitions();
     if (choices.isEmpty() && reset instanceof OffsetReset.To) {
       return plan(
           admin, group, planned.stream().map(it -> it.id().topic()).distinct().toList(), reset);
     }
-    Map<TopicPartition, Long> starts =
-        LedPartitions.find(
-                admin, planned.stream().map(GroupReset.Partition::id).collect(Collectors.toSet()))
-            .offsets(OffsetSpec.earliest());
     Map<String, TopicDescription> topics = new HashMap<>();
     return new OffsetsChange(
         group,
         planned.stream()
-            .map(each ->
-                move(
-                    each,
-                    describe(admin, topics, each.id().topic()).topicId(),
-                    starts.getOrDefault(each.id(), 0L)))
-            .toList());
+            .map(each -> move(each, describe(admin, topics, each.id().topic()).topicId()))
+            .toList(),
+        plan.warnings());
   }
 
-  private static Move move(GroupReset.Partition planned, Uuid topicId, long start) {
-    long next = Math.min(planned.end(), Math.max(start, planned.committed().orElse(start)));
+  private static Move move(GroupReset.Partition planned, Uuid topicId) {
     return new Move(
         planned.id().topic(),
         topicId,
@@ -80,8 +66,8 @@ public record OffsetsChange(String group, List<Move> partitions) {
         planned.committed(),
         planned.then(),
         planned.end(),
-        Math.max(0, planned.then() - next),
-        Math.max(0, next - planned.then()));
+        planned.skipped(),
+        planned.repeated());
   }
 
   /**
@@ -116,13 +102,10 @@ public record OffsetsChange(String group, List<Move> partitions) {
             "The log of %s has changed meanwhile, and no longer has offset %s: start again."
                 .formatted(log.id(), move.then()));
       }
-      moves.add(
-          move(
-              new GroupReset.Partition(log.id(), move.committed(), move.then(), log.end()),
-              move.topicId(),
-              log.start()));
+      OffsetTarget target = new OffsetTarget(log.id(), log.start(), move.then(), log.end());
+      moves.add(move(GroupReset.Partition.of(target, move.committed()), move.topicId()));
     }
-    return new OffsetsChange(group, moves);
+    return new OffsetsChange(group, moves, warnings);
   }
 
   private Effect effect() {
@@ -142,7 +125,8 @@ public record OffsetsChange(String group, List<Move> partitions) {
 
   private static GroupReset.Partition planned(Move move) {
     TopicPartition id = new TopicPartition(move.topic(), move.partition());
-    return new GroupReset.Partition(id, move.committed(), move.then(), move.end());
+    return new GroupReset.Partition(
+        id, move.committed(), move.then(), move.end(), move.skipped(), move.repeated());
   }
 
   private static TopicDescription describe(

@@ -1,6 +1,7 @@
 package io.barnabas.admin.topics;
 
 import io.barnabas.admin.AdminException;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
@@ -46,6 +47,36 @@ public sealed interface OffsetReset {
       case To(LogPosition where) ->
           where.offset(known.start(), known.end(), known.atTime().orElse(-1));
     };
+  }
+
+  /** How the wanted position lay outside a partition's log. */
+  enum Clamp {
+    BEFORE_START,
+    BEYOND_END
+  }
+
+  /**
+   * Tells whether a resolved target is not the wanted position, but the nearest end of the log. A
+   * time that resolves to the start counts if records were deleted, since they may have been newer.
+   */
+  default Optional<Clamp> clamp(OffsetTarget target, OptionalLong committed) {
+    long then = target.then();
+    long excess =
+        switch (this) {
+          case By(long offsets) -> Long.compare(offsets, then - committed.orElse(then));
+          case To(LogPosition.Offset(long offset)) -> offset - then;
+          case To(LogPosition.BeforeEnd(long records)) -> target.end() - records - then;
+          case To(LogPosition.Beginning _), To(LogPosition.End _) -> 0;
+          case To(LogPosition.Time _), To(LogPosition.Since _) -> {
+            if (target.start() == target.end()) {
+              yield 0;
+            }
+            yield then == target.end() ? 1 : then == target.start() && then > 0 ? -1 : 0;
+          }
+        };
+    return excess == 0
+        ? Optional.empty()
+        : Optional.of(excess < 0 ? Clamp.BEFORE_START : Clamp.BEYOND_END);
   }
 
   private static long committed(TopicPartition id, Known known) {

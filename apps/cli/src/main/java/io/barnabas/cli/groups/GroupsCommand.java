@@ -248,6 +248,8 @@ public final class GroupsCommand extends CommandGroup {
             Amounts.count(row.end() - row.then()));
       }
       out.line(table);
+      plan.warnings().forEach(out::line);
+      out.line(plan.describeEffect());
       if (plan.isShare()) {
         out.line(
             "The group gets all records from the new offsets on, also those that it has finished.");

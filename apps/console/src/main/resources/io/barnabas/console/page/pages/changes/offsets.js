@@ -1,5 +1,5 @@
 // Resets the offsets of a group.
-import { ActionDialog, FormRow, Notice, SelectField, Table, TextField, big, format, html, send, toast, ungrouped, useState } from '../../kit.js';
+import { ActionDialog, FormRow, Notice, SelectField, Table, TextField, Warnings, big, format, html, send, toast, ungrouped, useState } from '../../kit.js';
 import { ChangeButton } from './change-button.js';
 
 const TARGETS = [['beginning', 'The beginning'], ['end', 'The end'], ['time', 'A time'], ['offset', 'An offset'], ['shift', 'A shift']];
@@ -41,7 +41,7 @@ function ResetDialog({ group, onClose }) {
     wide
     disabled=${amount && !text}
     preview=${preview}
-    effect=${(plan) => html`<${Moves} moves=${plan.partitions} />`}
+    effect=${(plan) => html`<${Warnings} texts=${plan.warnings} /><${Moves} moves=${plan.partitions} />`}
     run=${reset}
     onClose=${onClose}
   >
