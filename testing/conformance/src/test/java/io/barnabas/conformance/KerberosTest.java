@@ -11,6 +11,7 @@ import io.barnabas.harness.RawClient;
 import io.barnabas.harness.RawSasl;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -213,6 +214,56 @@ class KerberosTest {
                     directory.resolve("without"),
                     Map.of("listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT"))))
         .hasMessageContaining("check that the JAAS file " + missing);
+  }
+
+  /** Runs config check for a listener with Kerberos, and returns its output on one line. */
+  private String checkConfig(String jvmOption) throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("checked.properties"),
+            "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT");
+    List<String> command = new ArrayList<>(kdc.launcher(jvmOption));
+    command.addAll(List.of("config", "check", file.toString()));
+    Path output = directory.resolve("checked.out");
+    assertThat(JavaProcess.run(command, 180, output.toFile()).exitCode()).isOne();
+    return Files.readString(output).replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void aSyntaxErrorInAJaasFileIsReportedWithItsLineButNoSecret() throws Exception {
+    Path jaas =
+        Files.writeString(
+            directory.resolve("broken.conf"),
+            """
+            KafkaServer {
+              com.sun.security.auth.module.Krb5LoginModule required
+              principal="kafka/localhost@EXAMPLE.ORG password="hidden";
+            };
+            """);
+
+    assertThat(checkConfig("-Djava.security.auth.login.config=" + jaas))
+        .contains("has a syntax error in line 3", "before the errors above are corrected")
+        .doesNotContain("hidden");
+  }
+
+  @Test
+  void theNativeGssLibraryIsRefused() throws Exception {
+    assertThat(checkConfig("-Dsun.security.jgss.native=true"))
+        .contains("Remove -Dsun.security.jgss.native=true");
+  }
+
+  @Test
+  void aTicketWithoutAHandshakeIsNamedInTheLog() throws Exception {
+    byte[] ticket = kdc.begin(ALICE).firstToken;
+    try (RawClient client = RawClient.connect(node.address())) {
+      client.sendBytes(
+          ByteBuffer.allocate(Integer.BYTES + ticket.length)
+              .putInt(ticket.length)
+              .put(ticket)
+              .flip());
+      assertThat(client.receiveFrame()).isEmpty();
+    }
+    awaitLog("a Kerberos ticket without a SaslHandshake request");
   }
 
   @Test

@@ -72,11 +72,15 @@ final class ConfigCheck implements Callable<Integer> {
     if (passes) {
       return "A node starts with this file.";
     }
-    return starts
-        ? "A node starts with a warning, and ignores these lines. Correct or remove them: %s."
-            .formatted(joinLineNumbers(lines, ConfigCheck::isUnknown))
+    if (starts) {
+      return "A node starts with a warning, and ignores these lines. Correct or remove them: %s."
+          .formatted(joinLineNumbers(lines, ConfigCheck::isUnknown));
+    }
+    String refused = joinLineNumbers(lines, line -> !line.setting().use().starts());
+    return refused.isEmpty()
+        ? "No node starts with this file before the errors above are corrected."
         : "No node starts with this file before these lines are changed or taken out: %s."
-            .formatted(joinLineNumbers(lines, line -> !line.setting().use().starts()));
+            .formatted(refused);
   }
 
   private static boolean isUnknown(Line line) {

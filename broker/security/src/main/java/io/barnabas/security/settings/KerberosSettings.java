@@ -30,6 +30,8 @@ record KerberosSettings(Optional<KerberosAccount> mirrors) {
   static final String EXAMPLE =
       "useKeyTab=true keyTab=\"/etc/kafka.keytab\" principal=\"kafka/HOST@REALM\"";
 
+  private static final String NATIVE_OPTION = "sun.security.jgss.native";
+
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
   private static final Setting<String> SERVICE_NAME =
@@ -93,6 +95,7 @@ record KerberosSettings(Optional<KerberosAccount> mirrors) {
     Optional<Password> text = values.get(MIRROR_JAAS).filter(it -> !it.value().isBlank());
     Optional<KerberosAccount> mirrors = Optional.empty();
     if (text.isPresent()) {
+      refuseNativeLibrary();
       // Each mirror names the service of its source, and the source maps the principal.
       mirrors =
           Optional.of(
@@ -102,6 +105,20 @@ record KerberosSettings(Optional<KerberosAccount> mirrors) {
       }
     }
     reader.keep(new KerberosSettings(mirrors));
+  }
+
+  /**
+   * The operating system's GSS library ignores the keys and tickets of a JAAS login, which are the
+   * only ones that a node checks and renews.
+   */
+  private static void refuseNativeLibrary() throws SettingsException {
+    if (Boolean.getBoolean(NATIVE_OPTION)) {
+      throw new SettingsException(
+          ("A node uses the JDK's own Kerberos, and the native GSS library would not find the"
+               + " keytab of its JAAS text. Remove -D%s=true from the JVM's options, which may be"
+               + " in BARNABAS_JVM_OPTIONS or KAFKA_OPTS.")
+              .formatted(NATIVE_OPTION));
+    }
   }
 
   private static Map<String, String> options(Password text) throws SettingsException {
@@ -142,6 +159,7 @@ record KerberosSettings(Optional<KerberosAccount> mirrors) {
    * @param jaas the options of Krb5LoginModule in the listener's JAAS text
    */
   static KerberosAccount read(Values values, Map<String, Password> jaas) throws SettingsException {
+    refuseNativeLibrary();
     Map<String, String> options = new HashMap<>();
     jaas.forEach((name, value) -> options.put(name, value.value()));
     try {

@@ -30,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.KafkaException;
@@ -62,6 +63,10 @@ final class SaslReader {
           "oauth[.](client[.]|token[.]endpoint[.]|jwks[.]|ssl[.]|http[.]|connect[.]|read[.]"
               + "|config[.]id|enable[.]metrics|fail[.]fast|include[.]accept[.]header"
               + "|scope$|audience$|check[.](audience|issuer)$)");
+
+  /** Matches the JDK's messages about the syntax of a JAAS file. */
+  private static final Pattern SYNTAX_ERROR =
+      Pattern.compile("\\tLine (\\d+):|read \\[end of file]");
 
   private static final String OWN_USER = "username=\"admin\" password=\"secret\"";
 
@@ -360,6 +365,7 @@ final class SaslReader {
               text.map(own -> Map.of(inContext, new Password(own))).orElse(Map.of()));
     } catch (KafkaException | IllegalArgumentException | SecurityException e) {
       if (text.isEmpty()) {
+        refuseSyntaxError(e);
         return Map.of();
       }
       // The library's message may contain a password.
@@ -380,6 +386,22 @@ final class SaslReader {
       }
     }
     return Collections.unmodifiableMap(options);
+  }
+
+  /**
+   * Throws if the JDK could not parse the JAAS file. Only the line's number is quoted, because the
+   * rest of the JDK's message may contain a password.
+   */
+  private static void refuseSyntaxError(RuntimeException failure) throws SettingsException {
+    Matcher error = SYNTAX_ERROR.matcher(String.valueOf(failure.getMessage()));
+    if (failure instanceof SecurityException && error.find()) {
+      throw new SettingsException(
+          ("The JAAS file %s has a syntax error %s. Look for a missing quotation mark, semicolon or"
+                  + " brace there and in the lines before.")
+              .formatted(
+                  System.getProperty(JaasUtils.JAVA_LOGIN_CONFIG_PARAM),
+                  error.group(1) == null ? "at its end" : "in line " + error.group(1)));
+    }
   }
 
   private static String module(String mechanism) {

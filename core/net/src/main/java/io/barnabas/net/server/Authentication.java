@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * thread may use it, unless a method says otherwise.
  */
 final class Authentication {
+  /** The first byte of the first token of GSSAPI (RFC 2743). No request begins with it. */
+  private static final byte KERBEROS_TOKEN_TAG = 0x60;
+
   /**
    * A client that deletes its own user expires that user's tokens afterwards. So a connection may
    * send these requests for {@link #CLEANUP_NANOS} after its last request as an existing user.
@@ -159,6 +162,12 @@ final class Authentication {
     short api = frame.getShort(frame.position());
     if (api == ApiKeys.SASL_HANDSHAKE.id || api == ApiKeys.SASL_AUTHENTICATE.id) {
       return;
+    }
+    if (principal == null && frame.get(frame.position()) == KERBEROS_TOKEN_TAG) {
+      throw new MalformedRequestException(
+          Cause.AUTHENTICATION_FAILED,
+          "it has sent a Kerberos ticket without a SaslHandshake request, as old releases of Sarama"
+              + " do, which Kafka refuses too since 4.0: update its client library");
     }
     if (principal == null && api != ApiKeys.API_VERSIONS.id) {
       throw new MalformedRequestException(
