@@ -232,6 +232,13 @@ class LauncherTest {
   }
 
   @Test
+  void aBlockedTaskDoesNotFillTheCommonPoolOfANode() throws Exception {
+    machine(4, "max", "max");
+
+    assertThat(nodeOptions(2, Map.of())).contains("ForkJoinPool.common.parallelism=64");
+  }
+
+  @Test
   void aNodeDoesNotCollectItsHeapForLoadedClasses() throws Exception {
     machine(4, "max", "max");
 
