@@ -94,7 +94,7 @@ acls:
   superUsers: []
   # The class of an authorizer plug-in, which then decides in place of the ACLs.
   authorizer: ""
-# Images with the jars of plug-ins, such as {image: example.org/opa:1, directory: /jars}. Each needs the program cp.
+# Images with the jars of plug-ins, such as {image: example.org/opa:1, directory: /jars}. Each is one plug-in, and needs the program cp.
 plugins: []
 
 # Topics, ACLs, quotas and schemas, which a Job applies after each installation, upgrade and rollback. See docs/operating/apply.md.

@@ -122,8 +122,8 @@ spec:
             - {name: kerberos, mountPath: /etc/barnabas/kerberos}
             - {name: kerberos, mountPath: /etc/krb5.conf, subPath: krb5.conf}
             {{- end }}
-            {{- if .Values.plugins }}
-            - {name: barnabas-plugins, mountPath: /opt/barnabas/plugins/chart, readOnly: true}
+            {{- range $index, $_ := .Values.plugins }}
+            - {name: barnabas-plugins, subPath: "{{ $index }}", mountPath: /opt/barnabas/plugins/chart-{{ $index }}, readOnly: true}
             {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}

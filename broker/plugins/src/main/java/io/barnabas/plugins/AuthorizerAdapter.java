@@ -16,9 +16,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.Endpoint;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownServerException;
+import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AclCreateResult;
@@ -55,6 +58,11 @@ final class AuthorizerAdapter implements AuthorizerPlugin {
    * will be.
    */
   private final CompletableFuture<Optional<String>> started = new CompletableFuture<>();
+
+  private final CompletableFuture<Optional<String>> tried = new CompletableFuture<>();
+
+  /** The classes of principals that {@link #requireSharedClass} has accepted. */
+  private final Set<Class<?>> principalClasses = ConcurrentHashMap.newKeySet();
 
   private volatile Optional<MetadataAcls> metadataAcls = Optional.empty();
 
@@ -91,15 +99,46 @@ final class AuthorizerAdapter implements AuthorizerPlugin {
             .thenCompose(Pending::result)
             .whenComplete((_, failure) -> {
               if (failure == null) {
-                status.succeeded(subject);
                 started.complete(Optional.empty());
+                runTrial(info, () -> status.succeeded(subject));
               } else {
-                // The attempt stays on the task board, which would forget a failure after a while.
-                String reason = "could not start: " + PluginCalls.describe(failure);
-                calls.report(reason, failure);
-                started.complete(Optional.of(reason));
+                started.complete(Optional.of(failStart(failure)));
               }
             });
+  }
+
+  private void runTrial(ServerInfo info, Runnable onSuccess) {
+    Endpoint listener = info.endpoints().iterator().next();
+    var _ =
+        calls
+            .submit(
+                NodePlugins.STARTUP_NANOS, () -> AuthorizerTrial.findLinkageError(plugin, listener))
+            // A call that does not return is reported already, and says nothing about libraries.
+            .exceptionally(_ -> Optional.empty())
+            .thenAccept(error -> {
+              if (error.isPresent()) {
+                failStart(error.get());
+              } else {
+                onSuccess.run();
+                tried.complete(Optional.empty());
+              }
+            });
+  }
+
+  /**
+   * Reports a failed start, and returns its reason. The attempt stays on the task board, which
+   * would forget a failure after a while.
+   */
+  private String failStart(Throwable failure) {
+    String reason = "could not start: " + PluginCalls.describe(failure);
+    calls.report(reason, failure);
+    tried.complete(Optional.of("The plug-in of %s %s.".formatted(calls.name(), reason)));
+    return reason;
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> whenStarted() {
+    return tried.copy();
   }
 
   private ServerInfo serverInfo(
@@ -160,11 +199,35 @@ final class AuthorizerAdapter implements AuthorizerPlugin {
         });
   }
 
+  private RequestContext contextOf(Client client, RequestHeading request) throws Exception {
+    RequestContext context = contexts.of(client, request);
+    requireSharedClass(context.principal().getClass());
+    return context;
+  }
+
+  /**
+   * Throws if the authorizer has its own copy of the class of another plug-in's principal. It would
+   * not recognize the principal, and would decide without its groups or its token.
+   */
+  private void requireSharedClass(Class<?> principal) {
+    if (principalClasses.contains(principal)) {
+      return;
+    }
+    if (principal.getClassLoader() instanceof PluginLoader other
+        && !other.equals(calls.loader())
+        && calls.loader().owns(principal.getName())) {
+      throw new IllegalStateException(
+          "The class %s is both in %s and in %s. Put both plug-ins into one subdirectory"
+              .formatted(principal.getName(), other.place(), calls.loader().place()));
+    }
+    principalClasses.add(principal);
+  }
+
   @Override
   public boolean allows(Client client, RequestHeading request, Action action) {
     return PluginCalls.await(
         submit(() ->
-            isAllowed(plugin.authorize(contexts.of(client, request), List.of(action)).getFirst())));
+            isAllowed(plugin.authorize(contextOf(client, request), List.of(action)).getFirst())));
   }
 
   @Override
@@ -173,7 +236,7 @@ final class AuthorizerAdapter implements AuthorizerPlugin {
     return PluginCalls.await(
         submit(() ->
             isAllowed(
-                plugin.authorizeByResourceType(contexts.of(client, request), operation, type))));
+                plugin.authorizeByResourceType(contextOf(client, request), operation, type))));
   }
 
   private static boolean isAllowed(AuthorizationResult result) {
@@ -192,7 +255,7 @@ final class AuthorizerAdapter implements AuthorizerPlugin {
   @Override
   public CompletableFuture<List<AclCreateResult>> createAcls(
       Client client, RequestHeading request, List<AclBinding> acls) {
-    return manage(() -> all(plugin.createAcls(contexts.of(client, request), acls), acls.size()))
+    return manage(() -> all(plugin.createAcls(contextOf(client, request), acls), acls.size()))
         .exceptionally(
             failure -> Collections.nCopies(acls.size(), new AclCreateResult(forClient(failure))));
   }
@@ -200,8 +263,7 @@ final class AuthorizerAdapter implements AuthorizerPlugin {
   @Override
   public CompletableFuture<List<AclDeleteResult>> deleteAcls(
       Client client, RequestHeading request, List<AclBindingFilter> filters) {
-    return manage(
-            () -> all(plugin.deleteAcls(contexts.of(client, request), filters), filters.size()))
+    return manage(() -> all(plugin.deleteAcls(contextOf(client, request), filters), filters.size()))
         .exceptionally(failure ->
             Collections.nCopies(filters.size(), new AclDeleteResult(forClient(failure))));
   }

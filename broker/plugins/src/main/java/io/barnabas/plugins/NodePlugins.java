@@ -26,6 +26,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import javax.security.auth.callback.CallbackHandler;
 import org.apache.kafka.common.Configurable;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.JmxReporter;
@@ -69,26 +70,38 @@ public final class NodePlugins implements Plugins {
 
   private final World world;
   private final NodeSettings settings;
-  private final PluginLoader loader;
+  private final PluginPath path;
   private final PluginConfigs configs;
   private final List<PluginCalls> allCalls = new ArrayList<>();
   private final List<Loaded> loaded = new ArrayList<>();
 
   private record Loaded(PluginCalls calls, AutoCloseable plugin) {}
 
-  private NodePlugins(World world, NodeSettings settings, PluginLoader loader) {
+  private NodePlugins(World world, NodeSettings settings, PluginPath path) {
     this.world = world;
     this.settings = settings;
-    this.loader = loader;
-    configs = new PluginConfigs(settings);
+    this.path = path;
+    configs = new PluginConfigs(settings, path);
   }
 
   /** Finds the jars of the plug-ins. Runs none of their code. */
   public static Plugins open(World world, NodeSettings settings) throws SettingsException {
-    return new NodePlugins(world, settings, PluginLoader.open(settings.get(PluginSettings.PATH)));
+    return new NodePlugins(world, settings, PluginPath.open(settings.get(PluginSettings.PATH)));
   }
 
-  private PluginCalls newCalls(String name, int threads) {
+  /**
+   * Creates the threads of a plug-in.
+   *
+   * @param classNames the classes that run on them, whose plug-in supplies the context class loader
+   */
+  private PluginCalls newCalls(String name, int threads, List<String> classNames)
+      throws StartupException {
+    PluginLoader loader;
+    try {
+      loader = path.contextOf(classNames);
+    } catch (SettingsException e) {
+      throw new StartupException(StartupException.sentence(e), e);
+    }
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(settings.get(PluginSettings.TIMEOUT_MS));
     var calls = new PluginCalls(world, loader, name, threads, timeoutNanos);
     allCalls.add(calls);
@@ -97,7 +110,7 @@ public final class NodePlugins implements Plugins {
 
   private <T> T newInstance(NamedClass named, Class<T> type)
       throws SettingsException, ReflectiveOperationException {
-    return type.cast(loader.find(named).getConstructor().newInstance());
+    return type.cast(path.find(named).getConstructor().newInstance());
   }
 
   /** Runs the code that creates and configures a plug-in. */
@@ -149,7 +162,7 @@ public final class NodePlugins implements Plugins {
     if (named.isEmpty()) {
       return Optional.empty();
     }
-    PluginCalls calls = newCalls(named.get().setting(), THREADS);
+    PluginCalls calls = newCalls(named.get().setting(), THREADS, List.of(named.get().className()));
     Authorizer plugin = startConfigurable(calls, named.get(), Authorizer.class);
     Optional<NamedClass> builder =
         PluginSettings.principalBuilder(settings.values(), settings.controllerListenerName());
@@ -168,7 +181,11 @@ public final class NodePlugins implements Plugins {
     if (named.isEmpty()) {
       return Optional.empty();
     }
-    PluginCalls calls = newCalls(PluginSettings.PRINCIPAL_BUILDER + " at " + listener, THREADS);
+    PluginCalls calls =
+        newCalls(
+            PluginSettings.PRINCIPAL_BUILDER + " at " + listener,
+            THREADS,
+            List.of(named.get().className()));
     return Optional.of(
         new PrincipalAdapter(
             world, startBuilders(calls, named.get(), listener), calls, settings, mayBeNode));
@@ -183,7 +200,8 @@ public final class NodePlugins implements Plugins {
         () -> {
           var factory =
               new BuilderFactory(
-                  loader.find(named).asSubclass(KafkaPrincipalBuilder.class),
+                  path.find(named).asSubclass(KafkaPrincipalBuilder.class),
+                  path.contextOf(List.of(named.className())),
                   configs.ofListener(listener));
           return factory.withNewBuilder(_ -> factory);
         });
@@ -197,8 +215,13 @@ public final class NodePlugins implements Plugins {
     if (named.isEmpty()) {
       return Optional.empty();
     }
+    // If the setting names a token validator, the handler is Kafka's and runs that validator.
+    String className = settings.values().givenText(named.get().setting()).orElseThrow().trim();
     PluginCalls calls =
-        newCalls(PluginSettings.SERVER_HANDLER.nameFor(listener, mechanism), THREADS);
+        newCalls(
+            PluginSettings.SERVER_HANDLER.nameFor(listener, mechanism),
+            THREADS,
+            List.of(className));
     AuthenticateCallbackHandler plugin =
         start(
             calls,
@@ -220,7 +243,7 @@ public final class NodePlugins implements Plugins {
   }
 
   /** Kafka's handler would ignore a validator that is named with the mechanism's prefix. */
-  private Map<String, Object> serverHandlerConfigs(String listener) {
+  private Map<String, Object> serverHandlerConfigs(String listener) throws SettingsException {
     Map<String, Object> ofListener = new HashMap<>(configs.ofListener(listener));
     Object validator =
         ofListener.get("oauthbearer." + SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS);
@@ -239,7 +262,8 @@ public final class NodePlugins implements Plugins {
       throws StartupException {
     List<NamedClass> classes = PluginSettings.loginClasses(settings.values(), listener, mechanism);
     NamedClass first = classes.getFirst();
-    PluginCalls calls = newCalls(first.setting(), THREADS);
+    PluginCalls calls =
+        newCalls(first.setting(), THREADS, classesOfLogin(listener, mechanism, classes));
     boolean hasTokens = mechanism.equals(SaslServers.OAUTHBEARER);
     LoginManager login =
         start(
@@ -280,6 +304,32 @@ public final class NodePlugins implements Plugins {
     return adapter;
   }
 
+  /**
+   * Returns the names of all classes that take part in a login. The JDK looks for the JAAS module
+   * in the context class loader, also if the settings name only Kafka's own classes.
+   */
+  private List<String> classesOfLogin(String listener, String mechanism, List<NamedClass> named)
+      throws StartupException {
+    List<String> names = new ArrayList<>(named.stream().map(NamedClass::className).toList());
+    try {
+      Map<String, Object> ofListener = configs.ofListener(listener);
+      jaas(listener, mechanism, ofListener)
+          .configurationEntries()
+          .forEach(entry -> names.add(entry.getLoginModuleName()));
+      if (mechanism.equals(SaslServers.OAUTHBEARER)
+          && ofListener.get(SaslConfigs.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS)
+              instanceof Class<?> retriever) {
+        names.add(retriever.getName());
+      }
+    } catch (SettingsException | KafkaException | IllegalArgumentException | SecurityException e) {
+      throw new StartupException(
+          "The class %s cannot be configured: %s."
+              .formatted(names.getFirst(), PluginCalls.describe(e)),
+          e);
+    }
+    return names;
+  }
+
   @Override
   public Optional<Policies> loadPolicies(Predicate<String> isInternalTopic)
       throws StartupException {
@@ -305,13 +355,14 @@ public final class NodePlugins implements Plugins {
       return Optional.empty();
     }
     // Kafka calls a policy on the controller's one thread, so it need not be thread-safe.
-    PluginCalls calls = newCalls(named.get().setting(), 1);
+    PluginCalls calls = newCalls(named.get().setting(), 1, List.of(named.get().className()));
     T plugin = startConfigurable(calls, named.get(), type);
     return Optional.of(new PolicyAdapter<M>(change -> validate.accept(plugin, change), calls));
   }
 
   /**
-   * Closes the plug-ins. The class loader stays open, because their own threads may still need it.
+   * Closes the plug-ins. The class loaders stay open, because their own threads may still need
+   * them.
    */
   @Override
   public void close() {

@@ -10,11 +10,13 @@ import io.barnabas.world.concurrent.BoundedExecutor;
 import io.barnabas.world.concurrent.Mutex;
 import io.barnabas.world.tasks.TaskStatus;
 import java.lang.reflect.InvocationTargetException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,7 @@ final class PluginCalls {
   private static final int MAX_WAITING_CALLS = 4_096;
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_MESSAGE_CHARACTERS = 500;
+  private static final int MAX_CAUSES = 32;
 
   /** A call is reported as slow if it takes this fraction of its time limit. */
   private static final int SLOW_DIVISOR = 5;
@@ -69,6 +72,10 @@ final class PluginCalls {
 
   String name() {
     return name;
+  }
+
+  PluginLoader loader() {
+    return loader;
   }
 
   long timeoutNanos() {
@@ -144,13 +151,30 @@ final class PluginCalls {
     return isWrapper && failure.getCause() != null ? unwrap(failure.getCause()) : failure;
   }
 
-  /** Describes a plug-in's exception in one line, with advice if a library is missing. */
+  /** Describes a plug-in's exception in one line, with advice if its libraries are wrong. */
   static String describe(Throwable failure) {
     Throwable cause = unwrap(failure);
     String text = Printable.line(cause.toString(), MAX_MESSAGE_CHARACTERS).replaceFirst("\\.$", "");
-    return cause instanceof NoClassDefFoundError
-        ? text + ". Add the library with that class to the plug-in's jars"
+    if (causesOf(failure).anyMatch(PluginCalls::isMissingClass)) {
+      return text
+          + ". Add the library with that class to the plug-in's own directory, because a plug-in"
+          + " cannot use the libraries of the node or of other plug-ins";
+    }
+    return causesOf(failure).anyMatch(LinkageError.class::isInstance)
+        ? text + ". Check that the versions of the plug-in's jars fit together"
         : text;
+  }
+
+  /** The JVM also throws NoClassDefFoundError for a class whose initializer has failed before. */
+  private static boolean isMissingClass(Throwable failure) {
+    return failure instanceof ClassNotFoundException
+        || (failure instanceof NoClassDefFoundError
+            && !String.valueOf(failure.getMessage()).startsWith("Could not initialize"));
+  }
+
+  /** Returns an exception and its causes. A limit ends a chain that is a cycle. */
+  static Stream<Throwable> causesOf(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
   }
 
   /** Refuses further calls. Those that run continue. */

@@ -4,6 +4,7 @@ import io.barnabas.settings.PluginFiles;
 import io.barnabas.settings.PluginSettings.NamedClass;
 import io.barnabas.settings.SettingsException;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,12 +21,16 @@ import org.apache.kafka.common.config.provider.ConfigProvider;
 public final class PluginJars implements PluginFiles {
   @Override
   public void checkClasses(List<String> path, List<NamedClass> classes) throws SettingsException {
-    try (PluginLoader loader = PluginLoader.open(path)) {
+    try (PluginPath plugins = PluginPath.open(path)) {
+      Set<String> checked = new HashSet<>();
       for (NamedClass named : classes) {
-        Class<?> _ = loader.find(named);
+        if (plugins.find(named).getClassLoader() instanceof PluginLoader plugin
+            && checked.add(named.className())) {
+          new LibraryCheck(plugins, plugin, named).run();
+        }
       }
     } catch (IOException e) {
-      throw new SettingsException("The jars in plugin.path cannot be closed: %s.".formatted(e));
+      throw new SettingsException("The jars in plugin.path cannot be read: %s.".formatted(e));
     }
   }
 
@@ -34,8 +39,9 @@ public final class PluginJars implements PluginFiles {
       throws SettingsException {
     // The loader stays open, because threads that the provider leaves behind may still load
     // classes.
-    PluginLoader loader = PluginLoader.open(path);
-    Class<?> type = loader.find(named);
+    PluginPath plugins = PluginPath.open(path);
+    Class<?> type = plugins.find(named);
+    PluginLoader loader = plugins.contextOf(List.of(named.className()));
     return new Provider(
         loader,
         named,

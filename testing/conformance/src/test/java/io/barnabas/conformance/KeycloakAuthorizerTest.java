@@ -77,15 +77,14 @@ class KeycloakAuthorizerTest {
   private ClusterProcess start(SubjectKind kind, MockKeycloak keycloak) throws Exception {
     Path jars = PluginSubjects.jarsOf("strimzi");
     ClassPaths paths = PluginSubjects.classPaths(jars);
-    // The authorizer needs the libraries that an installation has in lib/takeover.
+    // The authorizer needs the jars that an installation has in lib/takeover.
     List<String> launcher =
         JavaProcess.command(
-            StartCache.options(paths.barnabas()),
-            paths.barnabas(),
+            List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+            Path.of("../../apps/cli/target/barnabas/lib/barnabas.jar").toRealPath().toString(),
             "io.barnabas.cli.Main",
             List.of());
     Map<String, String> settings = settings(keycloak, jars);
-    settings.merge("plugin.path", "," + PluginSubjects.jarsOf("kafka-metadata"), String::concat);
     return switch (kind) {
       case APACHE_KAFKA -> ClusterProcess.kafka(paths, directory, 2, Subject.KAFKA_JVM, settings);
       case BARNABAS -> ClusterProcess.barnabas(launcher, directory, 2, settings);

@@ -6,6 +6,7 @@ import io.barnabas.net.PluginException;
 import io.barnabas.net.RequestHeading;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
@@ -33,6 +34,12 @@ public interface AuthorizerPlugin {
 
   /** Starts the plug-in once the node has the cluster metadata. Does not wait until it is ready. */
   void start(String clusterId, List<Endpoint> endpoints, StoredAcls stored);
+
+  /**
+   * Completes when the plug-in is ready and has run a trial request, or else with a sentence that
+   * says why it cannot work. That may take as long as the plug-in waits for its server.
+   */
+  CompletableFuture<Optional<String>> whenStarted();
 
   boolean allows(Client client, RequestHeading request, Action action);
 
