@@ -75,7 +75,7 @@ final class ForegroundNode {
       warnOfOfflinePartitions(node);
       KafkaBeans.registerIfAgentPresent(world, node.nodeId(), watch);
       if (application.isEmpty()) {
-        printReadyLine(node, all);
+        printReadyLine(node, watch, all);
       } else {
         startApplying(world, application.get(), node, watch, all);
       }
@@ -100,14 +100,20 @@ final class ForegroundNode {
             () -> {
               if (application.run(
                   node.addresses(), () -> watch.state().stage() == NodeWatch.Stage.STOPS)) {
-                printReadyLine(node, all);
+                printReadyLine(node, watch, all);
               }
             });
   }
 
-  private static void printReadyLine(Node node, NodeSettings settings) {
-    System.out.println(readyLine(node, settings));
-    System.out.flush();
+  /**
+   * Prints the line once an authorizer plug-in is ready too. The files of --apply do not wait for
+   * that, because the plug-in may need their topics.
+   */
+  private static void printReadyLine(Node node, NodeWatch watch, NodeSettings settings) {
+    watch.whenComplete(() -> {
+      System.out.println(readyLine(node, settings));
+      System.out.flush();
+    });
   }
 
   private static boolean hasKafkasDirectory(Disk disk, NodeSettings settings) {

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -110,6 +111,13 @@ public final class NodeSecurity {
   /** Returns the component that authorizes each request by the ACLs or a plug-in. */
   public Admission admission() {
     return admission;
+  }
+
+  /** As {@link AuthorizerPlugin#whenStarted}, and complete at once without such a plug-in. */
+  public CompletableFuture<Optional<String>> whenAuthorizerStarted() {
+    return authorizer.isPresent()
+        ? authorizer.get().whenStarted()
+        : CompletableFuture.completedFuture(Optional.empty());
   }
 
   public KerberosLogins kerberos() {

@@ -229,7 +229,7 @@ public final class Node implements AutoCloseable {
     membership.ifPresent(
         each -> each.addDiskHealthListener(disk -> applyDiskHealth(disk, replicas, server)));
     base.data().logShutdownStates();
-    watch.publishServing(ready);
+    watch.publishServing(ready, security.whenAuthorizerStarted());
     progress.logEnd(ready, replicas);
     return new Running(base, replicas, pipeline, features.diagnostics(), membership, ready);
   }

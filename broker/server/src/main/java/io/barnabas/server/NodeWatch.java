@@ -23,12 +23,14 @@ public final class NodeWatch {
    * A node's state at one moment.
    *
    * @param sentence a description for operators
-   * @param isComplete whether each partition is served or known to be offline
+   * @param isComplete whether each partition is served or known to be offline, and an authorizer
+   *     plug-in works
    */
   public record State(Stage stage, String sentence, boolean isComplete) {}
 
   private final AtomicReference<State> state =
       new AtomicReference<>(new State(Stage.STARTS, "The node is starting.", false));
+  private final CompletableFuture<Void> completed = new CompletableFuture<>();
   private volatile Optional<NodeParts> parts = Optional.empty();
   private volatile Optional<ClientMetricsReceiver> clientMetrics = Optional.empty();
 
@@ -70,13 +72,40 @@ public final class NodeWatch {
    * Publishes that the node serves clients.
    *
    * @param complete completes when each partition is served or known to be offline
+   * @param authorizer completes when the authorizer has started, or with the reason why it cannot
    */
-  void publishServing(CompletableFuture<Void> complete) {
-    State opening =
-        new State(Stage.SERVES, "The node serves clients, and opens its partitions.", false);
-    State open = new State(Stage.SERVES, "The node serves clients.", true);
-    state.set(opening);
-    CompletableFuture<Void> _ = complete.thenRun(() -> state.compareAndSet(opening, open));
+  void publishServing(
+      CompletableFuture<Void> complete, CompletableFuture<Optional<String>> authorizer) {
+    state.set(new State(Stage.SERVES, "The node serves clients, and opens its partitions.", false));
+    CompletableFuture<Void> _ =
+        complete
+            .thenCompose(_ -> {
+              if (!authorizer.isDone()) {
+                updateServing(
+                    "The node waits for the plug-in of authorizer.class.name, and serves only super"
+                        + " users.",
+                    false);
+              }
+              return authorizer;
+            })
+            .thenAccept(failure ->
+                updateServing(failure.orElse("The node serves clients."), failure.isEmpty()));
+  }
+
+  /** Does nothing if the node has begun to stop. */
+  private void updateServing(String sentence, boolean isComplete) {
+    var next = new State(Stage.SERVES, sentence, isComplete);
+    if (state.updateAndGet(now -> now.stage() == Stage.SERVES ? next : now).isComplete()) {
+      completed.complete(null);
+    }
+  }
+
+  /**
+   * Runs an action once the node's state is complete, which may be never. The action must not
+   * block.
+   */
+  public void whenComplete(Runnable action) {
+    CompletableFuture<Void> _ = completed.thenRun(action);
   }
 
   void publishStopping() {
