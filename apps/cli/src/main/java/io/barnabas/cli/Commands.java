@@ -4,6 +4,7 @@ import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.apply.ApplyCommand;
 import io.barnabas.cli.apply.ExportCommand;
+import io.barnabas.cli.client.ClientClasses;
 import io.barnabas.cli.cluster.ClusterCommand;
 import io.barnabas.cli.config.ConfigCommand;
 import io.barnabas.cli.dev.DevCommand;
@@ -203,8 +204,11 @@ public final class Commands implements Callable<Integer> {
   private static int printFailure(
       Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
     PrintWriter err = command.getErr();
+    String message = ErrorMessages.of(failure);
     String sentence =
-        ErrorMessages.of(failure) + AclAdvice.advice(command.getCommandSpec(), failure);
+        message
+            + AclAdvice.advice(command.getCommandSpec(), failure)
+            + ClientClasses.advice(message);
     boolean isForPrograms = command.getParseResult().hasMatchedOption("--json");
     err.println(isForPrograms ? Json.of(Map.of("error", sentence)) : sentence);
     boolean isWrongUsage = failure instanceof InvalidArgumentException;

@@ -113,6 +113,7 @@ class ArchitectureTest {
                   "balancer",
                   "mirror",
                   "security",
+                  "plugins",
                   "server",
                   "admin",
                   "takeover",

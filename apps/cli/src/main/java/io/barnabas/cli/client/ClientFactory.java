@@ -353,6 +353,9 @@ public final class ClientFactory {
   }
 
   private Properties configWithoutBrokerCheck() {
+    // Kafka's clients load the classes of their settings from the context class loader. The threads
+    // that this one starts inherit it.
+    file().classes().ifPresent(Thread.currentThread()::setContextClassLoader);
     Properties config = new Properties();
     config.putAll(file().settings());
     config.put("bootstrap.servers", servers());

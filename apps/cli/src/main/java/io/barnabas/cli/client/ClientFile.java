@@ -28,10 +28,12 @@ import org.apache.kafka.clients.producer.ProducerConfig;
  *
  * @param settings the values, under the names of Kafka's Java clients
  * @param warnings messages about settings that probably do not do what their author meant
+ * @param classes the loader of the user's own classes, if the settings name any
  */
-record ClientFile(Map<String, String> settings, List<String> warnings) {
+record ClientFile(
+    Map<String, String> settings, List<String> warnings, Optional<ClassLoader> classes) {
   /** The empty configuration, used when no client settings file is given. */
-  static final ClientFile NONE = new ClientFile(Map.of(), List.of());
+  static final ClientFile NONE = new ClientFile(Map.of(), List.of(), Optional.empty());
 
   static final String PROTOCOL = "security.protocol";
 
@@ -85,7 +87,8 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
         given.putIfAbsent(store + ".type", "PEM");
       }
     }
-    return new ClientFile(LibrdkafkaSettings.translate(given), warnings);
+    Map<String, String> settings = LibrdkafkaSettings.translate(given);
+    return new ClientFile(settings, warnings, ClientClasses.findLoader(settings));
   }
 
   /**
