@@ -14,6 +14,7 @@
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- These tests wait for their processes much of the time. -->
     <test.forks>3</test.forks>
+    <ranger.version>2.9.0</ranger.version>
     <strimzi.version>0.18.1</strimzi.version>
   </properties>
   <dependencies>
@@ -250,7 +251,22 @@
                 <artifactItem>
                   <groupId>com.fasterxml.jackson.module</groupId>
                   <artifactId>jackson-module-scala_2.13</artifactId>
-                  <version>${jackson.version}</version>
+                  <version>2.23.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>2.23.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>2.23.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-annotations</artifactId>
+                  <version>2.23</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>com.thoughtworks.paranamer</groupId>
@@ -260,25 +276,155 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- What an installation gives to plug-ins from lib/takeover. -->
+          <!-- Apache Ranger's authorizer, with those libraries of its pom that it needs without Solr and HDFS. -->
           <execution>
-            <id>plugins-kafka-metadata</id>
+            <id>plugins-ranger</id>
             <phase>process-test-classes</phase>
             <goals>
               <goal>copy</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/plugins/kafka-metadata</outputDirectory>
+              <outputDirectory>${project.build.directory}/plugins/ranger</outputDirectory>
               <artifactItems>
                 <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-metadata</artifactId>
-                  <version>${kafka.version}</version>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ranger-kafka-plugin</artifactId>
+                  <version>${ranger.version}</version>
                 </artifactItem>
                 <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server-common</artifactId>
-                  <version>${kafka.version}</version>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ranger-plugins-common</artifactId>
+                  <version>${ranger.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ranger-plugins-cred</artifactId>
+                  <version>${ranger.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ranger-plugin-classloader</artifactId>
+                  <version>${ranger.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ranger-authz-api</artifactId>
+                  <version>${ranger.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ranger-common-utils</artifactId>
+                  <version>${ranger.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ranger-audit-core</artifactId>
+                  <version>${ranger.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ranger-audit-dest-log4j</artifactId>
+                  <version>${ranger.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.ranger</groupId>
+                  <artifactId>ugsync-util</artifactId>
+                  <version>${ranger.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.hadoop</groupId>
+                  <artifactId>hadoop-client-api</artifactId>
+                  <version>3.4.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.hadoop</groupId>
+                  <artifactId>hadoop-client-runtime</artifactId>
+                  <version>3.4.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>2.17.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>2.17.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-annotations</artifactId>
+                  <version>2.17.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.jaxrs</groupId>
+                  <artifactId>jackson-jaxrs-base</artifactId>
+                  <version>2.17.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.jaxrs</groupId>
+                  <artifactId>jackson-jaxrs-json-provider</artifactId>
+                  <version>2.17.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.sun.jersey</groupId>
+                  <artifactId>jersey-client</artifactId>
+                  <version>1.19.4</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.sun.jersey</groupId>
+                  <artifactId>jersey-core</artifactId>
+                  <version>1.19.4</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>javax.ws.rs</groupId>
+                  <artifactId>jsr311-api</artifactId>
+                  <version>1.1.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>jakarta.xml.bind</groupId>
+                  <artifactId>jakarta.xml.bind-api</artifactId>
+                  <version>2.3.3</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>javax.activation</groupId>
+                  <artifactId>javax.activation-api</artifactId>
+                  <version>1.2.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.code.gson</groupId>
+                  <artifactId>gson</artifactId>
+                  <version>2.9.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>commons-collections</groupId>
+                  <artifactId>commons-collections</artifactId>
+                  <version>3.2.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>commons-io</groupId>
+                  <artifactId>commons-io</artifactId>
+                  <version>2.16.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>commons-logging</groupId>
+                  <artifactId>commons-logging</artifactId>
+                  <version>1.3.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.commons</groupId>
+                  <artifactId>commons-lang3</artifactId>
+                  <version>3.19.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.httpcomponents</groupId>
+                  <artifactId>httpclient</artifactId>
+                  <version>4.5.13</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.httpcomponents</groupId>
+                  <artifactId>httpcore</artifactId>
+                  <version>4.4.14</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

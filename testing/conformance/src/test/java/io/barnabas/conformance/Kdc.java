@@ -21,9 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.security.auth.Subject;
 import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
@@ -217,17 +215,10 @@ final class Kdc implements AutoCloseable {
 
   /** The command for Barnabas with this KDC, and with the modules and exports of a release. */
   List<String> launcher(String... moreOptions) throws IOException {
-    String modules =
-        Files.readAllLines(Path.of("../../packaging/make")).stream()
-            .filter(line -> line.startsWith("modules="))
-            .flatMap(line ->
-                Pattern.compile("(java|jdk)\\.[a-z.]+").matcher(line.split("#", 2)[0]).results())
-            .map(MatchResult::group)
-            .collect(Collectors.joining(","));
     List<String> options =
         new ArrayList<>(
             List.of(
-                "--limit-modules=" + modules,
+                PackagedRuntime.limitModules(),
                 "--enable-native-access=ALL-UNNAMED",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",

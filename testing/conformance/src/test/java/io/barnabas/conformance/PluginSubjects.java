@@ -3,15 +3,19 @@ package io.barnabas.conformance;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClassPaths;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.UnsupportedCallbackException;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -44,7 +48,19 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class PluginSubjects {
   static final String ALLOWED = "allowed";
 
+  static final Path MANUAL = Path.of("../../docs/operating/plugins.md");
+
   private PluginSubjects() {}
+
+  /** Copies those of a plug-in's jars whose file names pass a test. */
+  static void copyJars(String plugin, Path directory, Predicate<String> isWanted)
+      throws IOException {
+    for (String jar : Objects.requireNonNull(jarsOf(plugin).toFile().list())) {
+      if (isWanted.test(jar)) {
+        Files.copy(jarsOf(plugin).resolve(jar), directory.resolve(jar));
+      }
+    }
+  }
 
   /**
    * The directory into which the build has copied a plug-in and its libraries from Maven Central.
