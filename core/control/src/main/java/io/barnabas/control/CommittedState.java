@@ -70,6 +70,7 @@ final class CommittedState implements CommitListener {
 
   private final Monitor monitor;
   private final EventListener listener;
+  private final EntryParts parts = new EntryParts();
   private volatile ClusterImage image;
   private volatile Supplier<ClusterHistory> history = () -> ClusterHistory.EMPTY;
   private volatile Leadership leadership = Leadership.NONE;
@@ -142,7 +143,7 @@ final class CommittedState implements CommitListener {
       return;
     }
     try {
-      MetadataSnapshot decoded = MetadataSnapshot.decode(snapshot);
+      MetadataSnapshot decoded = MetadataSnapshot.decode(parts.loadFrom(snapshot));
       ClusterImage loaded = decoded.image();
       if (loaded.version() != index) {
         throw new IllegalStateException(
@@ -168,30 +169,46 @@ final class CommittedState implements CommitListener {
         throw new IllegalStateException(
             "Entry %s was committed after %s".formatted(index, image.version()));
       }
-      MetadataEntry decoded = MetadataEntry.decode(entry);
-      ClusterImage changed = decoded.applyTo(image);
-      boolean takenIn = decoded.isFromCurrentController(image);
-      if (!takenIn) {
-        LOG.info(
-            "Ignored entry {} of the metadata log: its controller, of epoch {}, had been replaced"
-                + " by the controller of epoch {}",
-            index,
-            decoded.epoch(),
-            image.activeController().epoch());
-      }
-      Optional<Expected> awaited = expected.filter(one -> one.index == index);
-      Optional<Expected> own = awaited.filter(one -> takenIn && Arrays.equals(one.entry, entry));
-      awaited.ifPresent(
-          _ -> recordOutcome(own.isPresent() ? ProposalOutcome.COMMITTED : ProposalOutcome.LOST));
-      if (takenIn) {
-        List<MetadataRecord> records = own.map(one -> one.records).orElse(decoded.records());
-        publishImage(changed, records, decoded.timeMs(), own.isPresent());
+      Optional<byte[]> whole = parts.add(entry);
+      if (whole.isPresent()) {
+        apply(index, entry, MetadataEntry.decode(whole.get()));
       } else {
-        publishImage(changed);
+        var _ = settleProposal(index, entry, true);
+        publishImage(image.apply(List.of()));
       }
     } catch (UnreadableMetadataException | IllegalStateException e) {
       failed(e);
     }
+  }
+
+  private void apply(long index, byte[] entry, MetadataEntry decoded) {
+    ClusterImage changed = decoded.applyTo(image);
+    boolean takenIn = decoded.isFromCurrentController(image);
+    Optional<Expected> own = settleProposal(index, entry, takenIn);
+    if (takenIn) {
+      List<MetadataRecord> records = own.map(one -> one.records).orElse(decoded.records());
+      publishImage(changed, records, decoded.timeMs(), own.isPresent());
+    } else {
+      LOG.info(
+          "Ignored entry {} of the metadata log: its controller, of epoch {}, had been replaced"
+              + " by the controller of epoch {}",
+          index,
+          decoded.epoch(),
+          image.activeController().epoch());
+      publishImage(changed);
+    }
+  }
+
+  /**
+   * Records the outcome of this node's proposal for an index, if it has made one. Returns the
+   * proposal if it is the committed entry, and that entry is not ignored.
+   */
+  private Optional<Expected> settleProposal(long index, byte[] entry, boolean takenIn) {
+    Optional<Expected> awaited = expected.filter(one -> one.index == index);
+    Optional<Expected> own = awaited.filter(one -> takenIn && Arrays.equals(one.entry, entry));
+    awaited.ifPresent(
+        _ -> recordOutcome(own.isPresent() ? ProposalOutcome.COMMITTED : ProposalOutcome.LOST));
+    return own;
   }
 
   private void recordOutcome(ProposalOutcome newFate) {
@@ -245,7 +262,7 @@ final class CommittedState implements CommitListener {
     if (cause.isPresent()) {
       throw new IllegalStateException(cause.get().getMessage(), cause.get());
     }
-    return new MetadataSnapshot(image, history()).encode();
+    return parts.saveIn(new MetadataSnapshot(image, history()).encode());
   }
 
   @Override

@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
  * The main loop of the controller's thread. While this node leads the quorum, it takes requests
  * from two bounded queues, with those of cluster nodes before those of clients. It decides them one
  * after the other on the newest image, and proposes their metadata records to the quorum as one
- * entry. If there are no records, the quorum must instead confirm that the image is the newest. The
- * loop then notifies the listeners and responds to the requests.
+ * entry, in {@link EntryParts parts} if necessary. If there are no records, the quorum must instead
+ * confirm that the image is the newest. The loop then notifies the listeners and responds to the
+ * requests.
  *
  * <p>Only one entry is in flight, and the requests of a refused entry are decided again. The first
  * entry of each epoch names the new active controller. Any thread may call the methods, except
@@ -354,11 +355,21 @@ final class ControlLoop {
       List<MetadataRecord> records,
       List<ControllerRequest<?>> requests,
       Runnable respond) {
-    byte[] entry = MetadataEntry.encoded(base, epoch, world.clock().wallTimeMillis(), records);
-    state.trackProposal(base.version() + 1, entry, records);
-    long now = world.clock().nanoTime();
-    propose(
-        new PendingWrite(new Decided(base.version(), epoch, requests, respond, now), entry, false));
+    proposeInOrder(
+        EntryParts.encode(base, epoch, world.clock().wallTimeMillis(), records, MAX_ENTRY_BYTES),
+        records,
+        new Decided(base.version(), epoch, requests, respond, world.clock().nanoTime()));
+  }
+
+  /** Proposes the entries of one batch, each when the previous one is committed. */
+  private void proposeInOrder(List<byte[]> entries, List<MetadataRecord> records, Decided batch) {
+    List<byte[]> rest = entries.subList(1, entries.size());
+    Decided first =
+        rest.isEmpty()
+            ? batch
+            : batch.withRespond(() -> proposeInOrder(rest, records, batch.afterOneEntry()));
+    state.trackProposal(batch.baseVersion() + 1, entries.getFirst(), records);
+    propose(new PendingWrite(first, entries.getFirst(), false));
   }
 
   private void propose(PendingWrite proposed) {

@@ -48,6 +48,10 @@ final class ControllerRequest<A> {
     return command instanceof AlterPartition;
   }
 
+  boolean mayHaveAnySize() {
+    return command.mayHaveAnySize();
+  }
+
   long queuedNanos() {
     return queuedNanos;
   }

@@ -48,7 +48,8 @@ final class DecisionBatch {
   /**
    * Decides as many of the requests as fit into one metadata log entry, in order, and at least one.
    *
-   * @param maxBytes the size limit of all encoded metadata records together
+   * @param maxBytes the size limit of all encoded metadata records together. Only a single request
+   *     that may have any size can exceed it
    */
   static DecisionBatch decide(
       World world,
@@ -75,11 +76,11 @@ final class DecisionBatch {
       ControllerRequest.Decided decided = request.decide(image, nowMs);
       if (!decided.records().isEmpty()) {
         int more = encodedSize(decided.records());
-        if (more > maxBytes) {
+        if (more > maxBytes && !request.mayHaveAnySize()) {
           throw new PolicyViolationException(
               "The request changes too much at once; split it into smaller ones.");
         }
-        if (bytes + more > maxBytes) {
+        if (bytes > 0 && more > maxBytes - bytes) {
           return false;
         }
         ClusterImage changed = image.apply(decided.records());

@@ -13,7 +13,7 @@ abstract sealed class PendingBatch permits PendingWrite, PendingRead {
    * @param baseVersion the version of the image on which it was decided
    * @param epoch the quorum's epoch in which it was decided
    * @param requests the requests in order; empty for the entry that activates the controller
-   * @param respond completes the responses of the requests
+   * @param respond completes the responses of the requests, or proposes the entry's next part
    * @param beganNanos when the batch was first passed to the quorum
    */
   record Decided(
@@ -24,6 +24,15 @@ abstract sealed class PendingBatch permits PendingWrite, PendingRead {
       long beganNanos) {
     Decided {
       requests = List.copyOf(requests);
+    }
+
+    Decided withRespond(Runnable other) {
+      return new Decided(baseVersion, epoch, requests, other, beganNanos);
+    }
+
+    /** Returns this batch as it stands once one more part of its entry is committed. */
+    Decided afterOneEntry() {
+      return new Decided(baseVersion + 1, epoch, requests, respond, beganNanos);
     }
   }
 

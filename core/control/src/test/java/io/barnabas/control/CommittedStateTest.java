@@ -54,4 +54,53 @@ class CommittedStateTest {
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("cannot be read");
   }
+
+  private static CommittedState emptyState() {
+    return new CommittedState(
+        RealWorld.create().threads().newMonitor(), ClusterImage.empty("cluster"));
+  }
+
+  private static List<byte[]> partsOfChange(CommittedState state, long nextProducerId) {
+    List<MetadataRecord> records =
+        List.of(
+            new MetadataRecord.ControllerActivated(1, 3),
+            new MetadataRecord.ProducerIdsAllocated(nextProducerId));
+    List<byte[]> parts = EntryParts.encode(state.image(), 3, 0, records, 20);
+    assertThat(parts).hasSizeGreaterThan(2).allMatch(part -> part.length <= 20);
+    return parts;
+  }
+
+  private static void commit(CommittedState state, byte[] entry) {
+    state.committed(state.image().version() + 1, entry);
+  }
+
+  @Test
+  void aNodeThatLoadsASnapshotBetweenTwoPartsAppliesTheWholeChange() {
+    CommittedState state = emptyState();
+    for (byte[] part : partsOfChange(state, 500)) {
+      assertThat(state.image().nextProducerId()).isZero();
+      CommittedState restarted = emptyState();
+      restarted.loadSnapshot(state.image().version(), state.snapshot());
+      state = restarted;
+      commit(state, part);
+    }
+    assertThat(state.failure()).isEmpty();
+    assertThat(state.image().nextProducerId()).isEqualTo(500);
+  }
+
+  @Test
+  void anAbandonedChangeDoesNotMixWithTheNextOne() {
+    CommittedState state = emptyState();
+    partsOfChange(state, 500).subList(0, 2).forEach(part -> commit(state, part));
+    partsOfChange(state, 700).forEach(part -> commit(state, part));
+    assertThat(state.failure()).isEmpty();
+    assertThat(state.image().nextProducerId()).isEqualTo(700);
+  }
+
+  @Test
+  void aPartThatDoesNotContinueTheEarlierOnesIsAFailure() {
+    CommittedState state = emptyState();
+    commit(state, partsOfChange(state, 500).getLast());
+    assertThat(state.failure()).get().asString().contains("the earlier parts have 0 bytes");
+  }
 }

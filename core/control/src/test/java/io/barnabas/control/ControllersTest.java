@@ -2,10 +2,15 @@ package io.barnabas.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.cluster.FenceBrokers;
+import io.barnabas.metadata.cluster.RegisterBroker;
+import io.barnabas.metadata.partition.Elections;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
@@ -28,10 +33,15 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several controllers, one of which is active at a time. */
 class ControllersTest {
@@ -39,6 +49,7 @@ class ControllersTest {
   private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
   private static final long MILLISECOND_NANOS = 1_000_000;
   private static final int NODES = 3;
+  private static final int MANY_TOPICS = 130_000;
 
   /** A simulated cluster, with the responses that its clients got. */
   private static final class Cluster {
@@ -200,6 +211,106 @@ class ControllersTest {
     });
     assertThat(cluster.violations).as("seed %s", seed).isEmpty();
     return cluster;
+  }
+
+  /** Registers two brokers, of which the first leads so many topics that no entry can fence it. */
+  private static FenceBrokers brokerWithManyTopics(Controller controller) {
+    List<Long> epochs = new ArrayList<>();
+    for (int id : List.of(1, 2)) {
+      var broker =
+          new RegisterBroker.Identity(
+              id, new Uuid(7, id), Optional.empty(), List.of(), List.of(), List.of());
+      epochs.add(controller.submit(RegisterBroker.standalone(broker)).join().epoch());
+    }
+    for (int first = 0; first < MANY_TOPICS; first += 10_000) {
+      List<MetadataRecord> records = new ArrayList<>();
+      for (int i = first; i < first + 10_000; i++) {
+        var partition = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 0);
+        records.add(new MetadataRecord.TopicCreated("t" + i, new Uuid(8, i)));
+        records.add(new MetadataRecord.PartitionAdded(new Uuid(8, i), 0, partition));
+      }
+      controller.submit(fromNode((_, _) -> new Decision<>(records, true))).join();
+    }
+    Cause cause = Cause.of(Cause.Type.SESSION_TIMEOUT, 1);
+    return new FenceBrokers(List.of(new FenceBrokers.Incarnation(epochs.getFirst(), cause)));
+  }
+
+  private static <A> Command<A> fromNode(Command<A> command) {
+    return new Command<>() {
+      @Override
+      public Decision<A> decide(ClusterImage image, long nowMs) {
+        return command.decide(image, nowMs);
+      }
+
+      @Override
+      public boolean isFromClusterNode() {
+        return true;
+      }
+    };
+  }
+
+  @Test
+  @Tag("slow")
+  void aBrokerIsFencedHoweverManyTopicsItLeads() {
+    simulate(
+        1,
+        SimulatedQuorumOptions.defaults(),
+        cluster -> {
+          Controller active = cluster.awaitActive();
+          FenceBrokers fence = brokerWithManyTopics(active);
+          long before = active.image().version();
+
+          assertThat(active.submit(fence).join()).containsExactly(1);
+
+          assertThat(active.image().version()).isGreaterThan(before + 1);
+          assertThat(active.image().broker(1).orElseThrow().fenced()).isTrue();
+          assertThat(Elections.leadsAny(active.image(), 1)).isFalse();
+        });
+  }
+
+  /** Stores three settings of 3 MiB each, which need three entries. */
+  private static Command<Boolean> largeChange() {
+    Optional<String> value = Optional.of("x".repeat(3 << 20));
+    List<MetadataRecord> records =
+        Stream.of("a", "b", "c")
+            .<MetadataRecord>map(name -> new MetadataRecord.ConfigChanged(TOPIC, name, value))
+            .toList();
+    return fromNode((_, _) -> new Decision<>(records, true));
+  }
+
+  /** Each node takes a snapshot after each entry, so the crashed one restarts amid the parts. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aLargeChangeTakesEffectWhollyOrNotAtAllIfTheControllerCrashesAmidIt(int committedParts) {
+    simulate(
+        1,
+        SimulatedQuorumOptions.defaults().withSnapshotsAfter(1),
+        cluster -> {
+          Controller first = cluster.awaitActive();
+          int node = cluster.quorum.leader().orElseThrow();
+          long crashVersion = first.image().version() + committedParts;
+          Set<Integer> seenCounts = new TreeSet<>();
+          for (Controller each : cluster.controllers.values()) {
+            each.onImage(image -> seenCounts.add(image.configsOf(TOPIC).size()));
+          }
+          first.onImage(image -> {
+            if (image.version() == crashVersion) {
+              cluster.world.machine("n" + node).crash(CrashMode.KEEP_ALL);
+            }
+          });
+          var _ = first.submit(largeChange());
+          cluster.sleepMillis(5_000);
+          assertThat(cluster.runs(node)).isFalse();
+          assertThat(cluster.awaitActive().image().configsOf(TOPIC)).isEmpty();
+
+          cluster.healAll();
+          cluster.awaitActive().submit(largeChange()).join();
+          cluster.sleepMillis(5_000);
+
+          assertThat(seenCounts).containsExactly(0, 3);
+          assertThat(cluster.controllers.values().stream().map(it -> it.image().digest()))
+              .containsOnly(cluster.awaitActive().image().digest());
+        });
   }
 
   /**

@@ -21,4 +21,12 @@ public interface Command<A> {
   default boolean isFromClusterNode() {
     return false;
   }
+
+  /**
+   * Returns whether the controller commits this command's records however many they are. The
+   * cluster needs such commands in order to recover, and their senders cannot split them.
+   */
+  default boolean mayHaveAnySize() {
+    return isFromClusterNode();
+  }
 }

@@ -348,6 +348,16 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   // --- heartbeats
 
+  /**
+   * Returns the version of this node's image, but less than the broker epoch until the image has
+   * the registration. A registration in several parts takes effect at a later version than its
+   * epoch, and the controller must not unfence the broker before that.
+   */
+  private long reportedVersion() {
+    long limit = isRegistrationInImage() ? Long.MAX_VALUE : epoch - 1;
+    return Math.min(controller.image().version(), limit);
+  }
+
   private void sendHeartbeat() {
     Health now = health.get();
     cordoned = files.cordonedDirectories();
@@ -355,7 +365,7 @@ public final class BrokerLifecycle implements AutoCloseable {
         new BrokerHeartbeatRequestData()
             .setBrokerId(self.id())
             .setBrokerEpoch(epoch)
-            .setCurrentMetadataOffset(controller.image().version())
+            .setCurrentMetadataOffset(reportedVersion())
             .setWantFence(now.isHung())
             .setWantShutDown(wantShutDown)
             .setOfflineLogDirs(now.offlineDirectories())

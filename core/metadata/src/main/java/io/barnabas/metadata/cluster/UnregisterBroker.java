@@ -24,6 +24,11 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
   /** The setting that keeps new replicas off a broker that is about to leave. */
   public static final String CORDONED_LOG_DIRS = "cordoned.log.dirs";
 
+  @Override
+  public boolean mayHaveAnySize() {
+    return true;
+  }
+
   /**
    * Unregisters the node. If the node is still running, it will register again.
    *

@@ -36,6 +36,11 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   public record Newest(
       Uuid topicId, int partition, int partitionEpoch, int broker, int leaderEpoch) {}
 
+  @Override
+  public boolean mayHaveAnySize() {
+    return true;
+  }
+
   /**
    * Elects the chosen replicas of the partitions that are unchanged since the comparison, and
    * responds with the number of partitions that got a leader.
