@@ -49,7 +49,7 @@ final class CleanedTransactions {
     }
     seen.add(batch.producerId());
     int number = numbers.computeIfAbsent(batch.producerId(), id -> nextNumber++);
-    return outcomes.isAborted(baseOffset, number);
+    return outcomes.isAborted(batch, baseOffset, number);
   }
 
   /**

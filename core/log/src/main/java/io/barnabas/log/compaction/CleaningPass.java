@@ -68,13 +68,15 @@ public final class CleaningPass {
   }
 
   private boolean run() throws IOException, CleaningAbortedException, UncleanableException {
+    compaction.checkNoUnacceptedLoss();
     CleanableRange cleanable = compaction.cleanableRange();
     long durable = compaction.flushAndCheckpoint();
     LogState state = log.segments().state();
     // A crash or a new leader can still remove transaction markers above this offset.
     long kept = Math.min(durable, log.segments().replicatedEnd());
     TransactionOutcomes transactions =
-        TransactionOutcomes.read(reader, state.segments(), cleanable.firstDirty(), kept);
+        TransactionOutcomes.read(
+            reader, new AbortLookup(log), state.segments(), cleanable.firstDirty(), kept);
     long limit = Math.min(Math.min(cleanable.upTo(), kept), transactions.firstUndecidedOffset());
     long upTo = CleanableRange.baseOffsetOfSegmentAt(state, limit);
     // Retention may have removed segments meanwhile.

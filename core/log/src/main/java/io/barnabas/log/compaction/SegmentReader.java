@@ -25,7 +25,8 @@ final class SegmentReader {
 
   /** A callback for each batch of a segment, of which only the header has been read. */
   interface Headers {
-    void accept(BatchCursor batch) throws IOException, UncleanableException;
+    void accept(BatchCursor batch)
+        throws IOException, CleaningAbortedException, UncleanableException;
   }
 
   /** A callback for each complete batch of a segment, whose checksum has been verified. */

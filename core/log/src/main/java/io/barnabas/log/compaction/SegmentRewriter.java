@@ -1,19 +1,13 @@
 package io.barnabas.log.compaction;
 
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.partition.LogParts;
-import io.barnabas.log.segment.AbortedTransaction;
 import io.barnabas.log.segment.Segment;
-import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the records that survive compaction from a group of segments into one new segment. */
 final class SegmentRewriter {
@@ -25,16 +19,11 @@ final class SegmentRewriter {
    */
   private static final int SPARE_BYTES = 16 * 1024;
 
-  /** The number of transaction index entries that are read at a time. */
-  private static final int READ_ENTRIES = 256;
-
   private final LogParts log;
   private final SegmentReader reader;
   private final CleanedBatches batches;
   private final Segment target;
-
-  /** The entries of the old segments' transaction indexes that were read ahead. */
-  private final Deque<AbortedTransaction> ahead = new ArrayDeque<>();
+  private final AbortLookup aborts;
 
   private ByteBuffer collected = ByteBuffer.allocate(WRITE_BYTES + SPARE_BYTES);
 
@@ -44,6 +33,7 @@ final class SegmentRewriter {
     this.reader = reader;
     this.batches = batches;
     this.target = target;
+    aborts = new AbortLookup(log);
   }
 
   /**
@@ -99,33 +89,11 @@ final class SegmentRewriter {
           e);
     }
     if (batches.wasMarkerOfNonEmptyTransaction()) {
-      target.addAbortedTransaction(abortedTransactionAt(segment, BatchFormat.lastOffset(batch, 0)));
+      target.addAbortedTransaction(aborts.entryOf(segment, BatchFormat.lastOffset(batch, 0)));
     }
     if (collected.position() >= WRITE_BYTES) {
       writeCollected();
     }
-  }
-
-  /**
-   * Returns the transaction index entry of the marker at an offset, or null if the segment's index
-   * has no entry for that marker.
-   */
-  private @Nullable AbortedTransaction abortedTransactionAt(Segment segment, long marker)
-      throws IOException, CleaningAbortedException {
-    while (!ahead.isEmpty() && ahead.element().lastOffset() < marker) {
-      ahead.remove();
-    }
-    try {
-      if (ahead.isEmpty()) {
-        segment
-            .transactions()
-            .read(marker, Long.MAX_VALUE, next -> ahead.add(next) && ahead.size() < READ_ENTRIES);
-      }
-    } catch (MalformedFileException | TooManyFilesException e) {
-      log.transactions().rebuildLostIndexes();
-      throw new CleaningAbortedException(String.valueOf(e.getMessage()));
-    }
-    return ahead.isEmpty() || ahead.element().lastOffset() > marker ? null : ahead.remove();
   }
 
   private void writeCollected() throws IOException, CleaningAbortedException, UncleanableException {

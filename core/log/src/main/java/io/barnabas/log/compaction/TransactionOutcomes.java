@@ -3,9 +3,12 @@ package io.barnabas.log.compaction;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.partition.CleaningAbortedException;
+import io.barnabas.log.recovery.OffsetRange;
+import io.barnabas.log.segment.AbortedTransaction;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -14,6 +17,7 @@ import java.util.Map;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +43,14 @@ final class TransactionOutcomes {
   /** The numbers of the aborted transactions, by the base offsets of their segments. */
   private final Map<Long, BitSet> aborted = new HashMap<>();
 
+  /**
+   * The offsets of the transactions whose commit marker was lost, by producer ID. Each shares its
+   * number with the producer's next transaction, which was aborted.
+   */
+  private final Map<Long, List<OffsetRange>> committedWithoutMarker = new HashMap<>();
+
   private final Map<Long, Part> open = new HashMap<>();
+  private final AbortLookup aborts;
   private final long firstDirty;
   private long dirtyBits;
   private int nextNumber;
@@ -50,7 +61,8 @@ final class TransactionOutcomes {
    */
   private long endOffset = Long.MAX_VALUE;
 
-  private TransactionOutcomes(long firstDirty) {
+  private TransactionOutcomes(AbortLookup aborts, long firstDirty) {
+    this.aborts = aborts;
     this.firstDirty = firstDirty;
   }
 
@@ -61,9 +73,9 @@ final class TransactionOutcomes {
    * @param below the offset from which on markers are ignored, because they may still be truncated
    */
   static TransactionOutcomes read(
-      SegmentReader reader, List<Segment> segments, long firstDirty, long below)
+      SegmentReader reader, AbortLookup aborts, List<Segment> segments, long firstDirty, long below)
       throws IOException, CleaningAbortedException, UncleanableException {
-    TransactionOutcomes all = new TransactionOutcomes(firstDirty);
+    TransactionOutcomes all = new TransactionOutcomes(aborts, firstDirty);
     for (Segment segment : segments) {
       if (all.dirtyBits / Byte.SIZE >= MAX_BIT_SET_BYTES) {
         all.endOffset = Math.min(all.endOffset, segment.baseOffset);
@@ -75,7 +87,7 @@ final class TransactionOutcomes {
             segment,
             batch -> {
               if (batch.lastOffset() < below) {
-                all.recordBatch(segment.baseOffset, batch);
+                all.recordBatch(segment, batch);
               }
             });
       }
@@ -89,16 +101,23 @@ final class TransactionOutcomes {
   }
 
   /**
-   * Returns whether the transaction with this number in the segment at {@code baseOffset} was
-   * aborted.
+   * Returns whether a batch was aborted, given the number of its transaction in the segment at
+   * {@code baseOffset}.
    */
-  boolean isAborted(long baseOffset, int number) {
+  boolean isAborted(RecordBatch batch, long baseOffset, int number) {
     BitSet numbers = aborted.get(baseOffset);
-    return numbers != null && numbers.get(number);
+    return numbers != null
+        && numbers.get(number)
+        && OffsetRange.firstEndingAbove(
+                committedWithoutMarker.getOrDefault(batch.producerId(), List.of()),
+                batch.baseOffset())
+            .filter(range -> range.fromOffset() <= batch.baseOffset())
+            .isEmpty();
   }
 
-  private void recordBatch(long baseOffset, BatchCursor batch)
-      throws IOException, UncleanableException {
+  private void recordBatch(Segment segment, BatchCursor batch)
+      throws IOException, CleaningAbortedException, UncleanableException {
+    long baseOffset = segment.baseOffset;
     int attributes = BatchFormat.attributes(batch.headerBuffer(), batch.bufferIndex());
     long producerId = batch.headerBuffer().getLong(batch.bufferIndex() + BatchFormat.PRODUCER_ID);
     if ((attributes & BatchFormat.TRANSACTIONAL) == 0) {
@@ -109,6 +128,14 @@ final class TransactionOutcomes {
       open.remove(producerId);
       if (last != null && isAbort(batch)) {
         markAborted(last);
+        // The index tells consumers where the aborted transaction began, and so it decides here
+        // too.
+        AbortedTransaction entry = aborts.entryOf(segment, batch.lastOffset());
+        if (entry != null && entry.firstOffset() > last.firstOffset) {
+          committedWithoutMarker
+              .computeIfAbsent(producerId, _ -> new ArrayList<>())
+              .add(new OffsetRange(last.firstOffset, entry.firstOffset()));
+        }
       }
     } else if (baseOffset < endOffset && (last == null || last.baseOffset != baseOffset)) {
       long first = last == null ? batch.baseOffset() : last.firstOffset;

@@ -115,8 +115,8 @@ public final class DamagedFolders {
   private final Map<Path, Damaged> known = new ConcurrentHashMap<>();
 
   /**
-   * The set-aside folders with unreadable offsets, by partition. This index exists because every
-   * consumer fetch consults it.
+   * The set-aside folders of repairs that have skipped offsets, by partition. This index exists
+   * because every consumer fetch consults it.
    */
   private final Map<PartitionId, Set<Path>> withUnreadable = new ConcurrentHashMap<>();
 
@@ -219,17 +219,32 @@ public final class DamagedFolders {
     if (withUnreadable.isEmpty()) {
       return Optional.empty();
     }
-    return Stream.of(Optional.of(id.topicId()), Optional.<Uuid>empty())
-        .map(topicId -> new PartitionId(topicId, id.partition()))
-        .flatMap(key -> withUnreadable.getOrDefault(key, Set.of()).stream())
-        .flatMap(folder -> Stream.ofNullable(known.get(folder)))
-        .filter(folder -> folder.topicId().isPresent() || folder.isNamedAfter(id.topic()))
+    return unacceptedSkipsOf(id)
         .flatMap(folder -> OffsetRange.firstEndingAbove(folder.unreadable(), offset).stream())
         .min(comparingLong(OffsetRange::fromOffset));
   }
 
-  private void indexUnreadableOffsets(Damaged folder) {
-    if (!folder.unreadable().isEmpty() && folder.partition().isPresent()) {
+  /**
+   * Returns whether a repair has skipped offsets of a partition, even if only at its end, and that
+   * loss is not accepted yet. Never blocks.
+   */
+  public boolean hasUnacceptedSkip(TopicIdPartition id) {
+    return unacceptedSkipsOf(id).findAny().isPresent();
+  }
+
+  private Stream<Damaged> unacceptedSkipsOf(TopicIdPartition id) {
+    return Stream.of(Optional.of(id.topicId()), Optional.<Uuid>empty())
+        .map(topicId -> new PartitionId(topicId, id.partition()))
+        .flatMap(key -> withUnreadable.getOrDefault(key, Set.of()).stream())
+        .flatMap(folder -> Stream.ofNullable(known.get(folder)))
+        .filter(Damaged::isUnacceptedLoss)
+        .filter(folder -> folder.topicId().isPresent() || folder.isNamedAfter(id.topic()));
+  }
+
+  private void indexIfSkipped(Damaged folder) throws IOException {
+    if (folder.isUnacceptedLoss()
+        && folder.partition().isPresent()
+        && disk.exists(folder.folder().resolve(SetAsideFiles.UNREADABLE_OFFSETS))) {
       withUnreadable.merge(
           new PartitionId(folder.topicId(), folder.partition().get().partition()),
           Set.of(folder.folder()),
@@ -238,8 +253,8 @@ public final class DamagedFolders {
     }
   }
 
-  private boolean hasUnreadable(Path folder) {
-    return Stream.ofNullable(known.get(folder)).anyMatch(it -> !it.unreadable().isEmpty());
+  private boolean isUnacceptedLoss(Path folder) {
+    return Stream.ofNullable(known.get(folder)).anyMatch(Damaged::isUnacceptedLoss);
   }
 
   private List<OffsetRange> readUnreadableOffsets(Path folder) throws IOException {
@@ -258,11 +273,11 @@ public final class DamagedFolders {
   }
 
   private void register(Path folder) throws IOException {
-    read(folder)
-        .ifPresent(damaged -> {
-          known.put(folder, damaged);
-          indexUnreadableOffsets(damaged);
-        });
+    Optional<Damaged> damaged = read(folder);
+    if (damaged.isPresent()) {
+      known.put(folder, damaged.get());
+      indexIfSkipped(damaged.get());
+    }
   }
 
   private Optional<Damaged> read(Path folder) throws IOException {
@@ -358,7 +373,7 @@ public final class DamagedFolders {
    * number and size of the others.
    */
   public void refreshAndEnforceLimits() throws IOException {
-    withUnreadable.values().removeIf(some -> some.stream().noneMatch(this::hasUnreadable));
+    withUnreadable.values().removeIf(some -> some.stream().noneMatch(this::isUnacceptedLoss));
     if (known.isEmpty()) {
       return;
     }

@@ -91,6 +91,20 @@ public final class LogCompaction {
   }
 
   /**
+   * Throws if a repair has skipped records whose loss is not accepted yet. Compaction cannot be
+   * undone, and would decide without the missing records, such as transaction markers.
+   */
+  public void checkNoUnacceptedLoss() throws CleaningAbortedException {
+    if (log.directory.setAsideFolders().hasUnacceptedSkip(log.id)) {
+      throw new CleaningAbortedException(
+          "it has lost records",
+          new IOException(
+              "compaction waits for 'barnabas cluster accept-loss %s:%s'"
+                  .formatted(log.id.topic(), log.id.partition())));
+    }
+  }
+
+  /**
    * Rolls the active segment and makes all records due for compaction. Returns the log end offset,
    * up to which the log will be compacted.
    */

@@ -39,7 +39,7 @@ public final class SetAsideFiles {
 
   /**
    * The name of the file that lists the skipped offsets which consumers must not pass until the
-   * loss is accepted.
+   * loss is accepted. Every loss of a repair has this file, even if it lists nothing.
    */
   public static final String UNREADABLE_OFFSETS = "unreadable-offsets";
 
@@ -70,8 +70,11 @@ public final class SetAsideFiles {
   private final String reason;
   private final Listener listener;
 
-  /** The lost offsets at which consumers' reads fail until the loss is accepted. */
-  private final List<OffsetRange> unreadable;
+  /**
+   * The lost offsets at which consumers' reads fail until the loss is accepted. Empty unless a
+   * repair skips offsets.
+   */
+  private final Optional<List<OffsetRange>> unreadable;
 
   /**
    * The ID of the topic that loses acknowledged records, or empty if the folder reports no loss.
@@ -85,7 +88,7 @@ public final class SetAsideFiles {
    */
   public SetAsideFiles(
       Disk disk, ReservedSpace reserve, Path folder, String reason, Listener listener) {
-    this(disk, reserve, folder, reason, listener, Optional.empty(), List.of());
+    this(disk, reserve, folder, reason, listener, Optional.empty(), Optional.empty());
   }
 
   private SetAsideFiles(
@@ -95,7 +98,7 @@ public final class SetAsideFiles {
       String reason,
       Listener listener,
       Optional<Uuid> losingTopic,
-      List<OffsetRange> unreadable) {
+      Optional<List<OffsetRange>> unreadable) {
     this.unreadable = unreadable;
     this.disk = disk;
     this.reserve = reserve;
@@ -122,7 +125,13 @@ public final class SetAsideFiles {
    */
   public SetAsideFiles withUnreadable(List<OffsetRange> offsets) {
     return new SetAsideFiles(
-        disk, reserve, folder, reason, listener, losingTopic, joinedBeyondLimit(offsets));
+        disk,
+        reserve,
+        folder,
+        reason,
+        listener,
+        losingTopic,
+        Optional.of(joinedBeyondLimit(offsets)));
   }
 
   private static List<OffsetRange> joinedBeyondLimit(List<OffsetRange> ranges) {
@@ -205,11 +214,11 @@ public final class SetAsideFiles {
         disk.createDirectories(folder);
         writing.run();
         AtomicFiles.replace(disk, folder.resolve(REASON), reason + "\n");
-        if (losingTopic.isPresent() && !unreadable.isEmpty()) {
+        if (losingTopic.isPresent() && unreadable.isPresent()) {
           AtomicFiles.replace(
               disk,
               folder.resolve(UNREADABLE_OFFSETS),
-              unreadable.stream().map(range -> range + "\n").collect(Collectors.joining()));
+              unreadable.get().stream().map(range -> range + "\n").collect(Collectors.joining()));
         }
         if (losingTopic.isPresent()) {
           AtomicFiles.replace(
