@@ -363,10 +363,14 @@ public final class Replica {
   /**
    * Reads records for an outside consumer. Unlike {@link #read}, it fails with CORRUPT_MESSAGE at
    * lost offsets until an operator has accepted their loss. The node's own readers skip such
-   * offsets, because one corrupt batch would otherwise stop all groups of a coordinator.
+   * offsets, which an internal topic has only after an operator's unclean election.
    */
   public ReplicaRead readForConsumer(FetchSpec spec) {
-    reads.checkNotLost(spec.fetchOffset());
+    try {
+      reads.checkNotLost(spec.fetchOffset());
+    } catch (IOException e) {
+      throw ReplicaErrors.storageFailure(id(), e);
+    }
     return read(spec);
   }
 

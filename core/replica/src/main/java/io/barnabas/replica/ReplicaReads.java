@@ -130,25 +130,41 @@ final class ReplicaReads {
    * Lowers a read's end offset to the start of the next range of lost records, so that a consumer's
    * next fetch begins there and gets an error.
    */
-  private long endBeforeLostOffsets(FetchSpec spec, long upTo) {
+  private long endBeforeLostOffsets(FetchSpec spec, long upTo) throws IOException {
     Optional<OffsetRange> next = log.directory().nextUnacceptedLoss(log.id(), spec.fetchOffset());
-    return next.isPresent() && next.get().fromOffset() > spec.fetchOffset()
+    return next.isPresent() && !hasReached(spec.fetchOffset(), next.get())
         ? Math.min(upTo, next.get().fromOffset())
         : upTo;
   }
 
   /**
-   * Throws CORRUPT_MESSAGE if the record at this offset is lost and no operator has accepted the
-   * loss.
+   * Throws CORRUPT_MESSAGE if the next record from this offset on is lost, and no operator has
+   * accepted the loss.
    */
-  void checkNotLost(long offset) {
+  void checkNotLost(long offset) throws IOException {
     Optional<OffsetRange> next = log.directory().nextUnacceptedLoss(log.id(), offset);
-    if (next.isPresent()
-        && next.get().fromOffset() <= offset
-        && offset >= log.view().logStartOffset()) {
+    if (next.isPresent() && hasReached(offset, next.get())) {
       throw new CorruptRecordException(
           "The offsets %s of %s are corrupt. Seek past them, or run 'barnabas cluster accept-loss'"
               .formatted(next.get(), log.id().topicPartition()));
+    }
+  }
+
+  /**
+   * Whether the local log has no batch between a reader's offset and a loss. A compacted log need
+   * not have a batch that ends where the loss begins.
+   */
+  private boolean hasReached(long offset, OffsetRange loss) throws IOException {
+    LogView view = log.view();
+    if (offset < view.logStartOffset()) {
+      return false;
+    } else if (offset >= loss.fromOffset()) {
+      return true;
+    } else if (loss.fromOffset() > view.logEndOffset()) {
+      return false;
+    }
+    try (LogSlice before = log.read(offset, loss.fromOffset(), 1, /* atLeastOneBatch= */ true)) {
+      return before.regions().isEmpty();
     }
   }
 

@@ -3,11 +3,17 @@ package io.barnabas.clusters.corruption;
 import static io.barnabas.clusters.corruption.ScriptedPartition.SETTLE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.corruption.ScriptedPartition.Read;
 import io.barnabas.clusters.corruption.ScriptedPartition.Setup;
 import io.barnabas.clusters.fixtures.ClusterVersion;
+import io.barnabas.log.disk.AtomicFiles;
+import io.barnabas.log.recovery.SetAsideFiles;
+import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,6 +52,36 @@ class SkippedRecordsTest {
             it.await("only that batch fails", () -> it.read(node).equals(expected));
             assertThat(it.lossMarkers(node)).hasSize(1);
           }
+        });
+  }
+
+  /**
+   * No batch ends where the loss begins, because an earlier release has compacted the log. The test
+   * gets there by losing two batches, and recording only the second as lost.
+   */
+  @Test
+  void aGapBeforeTheLossStopsConsumersWithAnErrorAndLetsANewReplicaPass() {
+    Setup.of(ClusterVersion.NEWEST, 3, 1)
+        .run(it -> {
+          it.writeSegments(3, 5);
+          it.cluster().stop(1);
+          it.flipBit(1, 7);
+          it.flipBit(1, 6);
+          it.start(1);
+          it.sleepMs(2 * SETTLE_MS);
+          it.cluster().stop(1);
+          Path offsets =
+              it.lossMarkers(1).getFirst().resolveSibling(SetAsideFiles.UNREADABLE_OFFSETS);
+          AtomicFiles.replace(it.disk(1), offsets, "7 to 7\n");
+          it.start(1);
+          it.await("the partition is served", it::isServed);
+
+          assertThat(it.read(1))
+              .isEqualTo(new Read(it.acknowledgedExcept(6, 7), List.of(6L, 7L), Errors.NONE));
+          try (TestClient client = it.cluster().client(it.cluster().controller())) {
+            Requests.move(client, "t", List.of(1, 2));
+          }
+          it.await("the new replica is in sync", () -> it.state().isr().contains(2));
         });
   }
 
