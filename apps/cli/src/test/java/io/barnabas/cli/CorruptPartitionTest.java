@@ -9,8 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +67,35 @@ class CorruptPartitionTest {
       assertThat(terminal.output("consume t --from beginning --max 4"))
           .contains("first", "third")
           .doesNotContainIgnoringCase("second");
+    }
+  }
+
+  @Test
+  void aLostOffsetCommitHoldsUpItsGroupsUntilTheOperatorGivesItUp() throws Exception {
+    Map<String, String> settings = Map.of("offsets.topic.num.partitions", "1");
+    var offsets = Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(0));
+    try (ServedNode node = ServedNode.start(data, settings);
+        Admin admin = Admin.create(Map.of("bootstrap.servers", node.address()))) {
+      node.terminal().output("topics create t");
+      admin.alterConsumerGroupOffsets("audit", offsets).all().get();
+      admin.alterConsumerGroupOffsets("billing", offsets).all().get();
+    }
+    Path segment = data.resolve("__consumer_offsets-0").resolve("0".repeat(20) + ".log");
+    String content = Files.readString(segment, ISO_8859_1);
+    Files.writeString(segment, content.replace("billing", "Billing"), ISO_8859_1);
+
+    try (ServedNode node = ServedNode.start(data, settings);
+        Admin admin = Admin.create(Map.of("bootstrap.servers", node.address()))) {
+      Terminal terminal = node.terminal();
+      String command = "cluster elect-unclean __consumer_offsets:0";
+      terminal.await(3, "cluster status", "1 partition without leader", command);
+      terminal.await(3, "explain topic __consumer_offsets", "never skips", command);
+      terminal.await(0, command + " --dry-run", "The election takes node 1, and loses at most");
+
+      assertThat(terminal.output(command)).contains("has a leader now: node 1.");
+      assertThat(admin.listConsumerGroupOffsets("audit").partitionsToOffsetAndMetadata().get())
+          .isEqualTo(offsets);
+      terminal.await(0, "cluster status", "All partitions have a leader");
     }
   }
 

@@ -28,8 +28,8 @@ public final class UncleanElectionAdvice {
               + " With --dry-run, it only shows what would be lost.";
       if (id.topic().equals(SchemasProtection.TOPIC)) {
         text +=
-            (" If this cluster's schema registry uses the topic, set %s=false for it first, and"
-                    + " unset that afterwards. The IDs of lost schemas are given out again.")
+            (" If no replica has a log left, the registry may give out lost IDs again, and the"
+                    + " election needs the topic setting %s=false. Unset that afterwards.")
                 .formatted(SchemasProtection.SETTING);
       }
       if (steps.size() == MAX_PARTITIONS - 1 && partitions.size() > MAX_PARTITIONS) {

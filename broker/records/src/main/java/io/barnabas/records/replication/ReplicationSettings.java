@@ -43,7 +43,8 @@ public final class ReplicationSettings {
               "Whether a partition goes on by itself if no replica can read some of its records. It"
                   + " skips their offsets, and the status reports the loss until an operator"
                   + " accepts it. If false, the partition stays offline until its files are put"
-                  + " back or an unclean election is run.");
+                  + " back or an unclean election is run. Internal topics and _schemas always stay"
+                  + " offline.");
   static final Setting<Integer> FETCHERS =
       DECLARE
           .ofInt("num.replica.fetchers", 1, atLeast(1))

@@ -64,7 +64,7 @@ final class TopicReplay {
   boolean advance() {
     Optional<SchemasTopic> found = SchemasTopic.in(node.image());
     if (found.isEmpty()) {
-      state = new Snapshot(Uuid.ZERO_UUID, -1, 0, -1, afterDeletion(), 0);
+      state = new Snapshot(Uuid.ZERO_UUID, -1, 0, -1, 0, afterDeletion(), 0);
       return true;
     }
     SchemasTopic topic = found.get();
@@ -91,6 +91,7 @@ final class TopicReplay {
             topic.leaderEpoch(),
             state.offset(),
             state.batchEpoch(),
+            state.recordEpoch(),
             state.registry(),
             state.skippedRecords());
     if (state.offset() == before && before < fetched.highWatermark()) {
@@ -116,7 +117,8 @@ final class TopicReplay {
   }
 
   private void restartFromLogStart(SchemasTopic topic, Registry empty) {
-    state = new Snapshot(topic.id(), topic.leaderEpoch(), client.startOffset(topic), -1, empty, 0);
+    state =
+        new Snapshot(topic.id(), topic.leaderEpoch(), client.startOffset(topic), -1, 0, empty, 0);
     fetchedNanos = node.nanoTime();
   }
 
@@ -138,7 +140,7 @@ final class TopicReplay {
         while (records.hasNext()) {
           Record record = records.next();
           if (record.offset() >= state.offset()) {
-            replay(record);
+            replay(record, Math.max(0, batch.partitionLeaderEpoch()));
           }
         }
       }
@@ -150,11 +152,12 @@ final class TopicReplay {
             state.leaderEpoch(),
             next,
             batch.partitionLeaderEpoch(),
+            state.recordEpoch(),
             state.registry(),
             state.skippedRecords());
   }
 
-  private void replay(Record record) {
+  private void replay(Record record, int epoch) {
     if (state.registry().heapBytes() > maxHeapBytes) {
       throw TopicClient.unavailable(
           "its schemas need more than %s MiB, so give this node a larger heap"
@@ -169,7 +172,13 @@ final class TopicReplay {
     // for the divergence check.
     state =
         new Snapshot(
-            state.topicId(), state.leaderEpoch(), record.offset() + 1, -1, after, skippedRecords);
+            state.topicId(),
+            state.leaderEpoch(),
+            record.offset() + 1,
+            -1,
+            epoch,
+            after,
+            skippedRecords);
   }
 
   private static Registry replay(

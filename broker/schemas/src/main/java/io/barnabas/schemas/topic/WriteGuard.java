@@ -1,6 +1,8 @@
 package io.barnabas.schemas.topic;
 
+import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.settings.RestoredSchemas;
 import io.barnabas.schemas.rest.ErrorCode;
 import io.barnabas.schemas.state.Registry;
@@ -19,6 +21,12 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
   private static final String PROTOCOL_TYPE = "sr";
 
   private static final int PROMOTION_GAP = 10_000;
+
+  /**
+   * An unclean election raises the leader epoch by at least {@link PartitionImage#SKIPPED_EPOCHS},
+   * so it skips twice the IDs of a promotion, whose gap may be among the lost records.
+   */
+  private static final int LOST_IDS_PER_EPOCH = 2 * PROMOTION_GAP / PartitionImage.SKIPPED_EPOCHS;
 
   /**
    * Returns a message that explains why the registry is read-only, or empty if it may be written.
@@ -73,8 +81,8 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
 
   /**
    * Returns the snapshot's registry as the basis for a change, with a gap in the IDs after a
-   * mirror's promotion or a restore. Records in other topics may use IDs that the mirror had not
-   * copied yet, or that no backup has.
+   * mirror's promotion, a restore or an unclean election. Records in other topics may use IDs that
+   * the mirror had not copied yet, that no backup has, or that were lost.
    */
   Registry registryOf(Snapshot state) {
     int skippedIds =
@@ -85,7 +93,20 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
             .orElse(0);
     return state
         .registry()
-        .withSkippedIds(skippedIds + (endsAtPromotion(state) ? PROMOTION_GAP : 0));
+        .withSkippedIds(skippedIds + (endsAtPromotion(state) ? PROMOTION_GAP : 0))
+        .withSkippedIds(possiblyLostIds(state));
+  }
+
+  /**
+   * Returns how many IDs to skip for the unclean elections since the last surviving record. Each
+   * election adds to the number, because it may have lost the record of the previous gap. The jump
+   * to a new era is no election, and does not count.
+   */
+  private int possiblyLostIds(Snapshot state) {
+    int uncleanEpoch =
+        node.image().partition(state.topicId(), 0).map(it -> it.trust().uncleanEpoch()).orElse(0);
+    int sinceEpoch = Math.max(state.recordEpoch(), LeaderEpoch.firstOfEra(uncleanEpoch));
+    return LOST_IDS_PER_EPOCH * Math.max(0, uncleanEpoch - sinceEpoch);
   }
 
   private boolean wasLastWrittenByThisCluster(Snapshot state) {

@@ -7,6 +7,7 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.metadata.settings.SchemasProtection;
@@ -130,7 +131,7 @@ public record ElectLeaders(
               partition + " had a leader while its replicas were compared. Retry the request"));
     }
     Optional<String> refusal =
-        type == ElectionType.UNCLEAN
+        type == ElectionType.UNCLEAN && !mayGiveUpSchemas(image, choice)
             ? SchemasProtection.refusal(image, topic.get(), "An unclean election")
             : Optional.empty();
     if (refusal.isPresent()) {
@@ -144,6 +145,15 @@ public record ElectLeaders(
             : electUncleanly(elections, before, choice, change);
     record.ifPresent(records::add);
     return result(partition, record.isPresent() ? Errors.NONE : notAvailable());
+  }
+
+  /**
+   * Whether this request may elect a leader of {@code _schemas} uncleanly. It must name the
+   * partition. The registry then skips IDs, for which it needs a log with the highest remaining ID,
+   * and metadata that records the election.
+   */
+  private boolean mayGiveUpSchemas(ClusterImage image, Optional<Choice> choice) {
+    return partitions.isPresent() && choice.isPresent() && ReleaseLevels.hasReplicaHealth(image);
   }
 
   private Causes trigger() {

@@ -48,7 +48,7 @@ final class RecoveryTable {
   /**
    * The inputs of one recovery decision.
    *
-   * @param skipsLostRecords whether the node may continue without records that no replica has
+   * @param skipsLostRecords whether the partition may continue without records that no replica has
    */
   record Situation(
       ReplicaHealth health,
@@ -175,7 +175,7 @@ final class RecoveryTable {
           LAST_COPY
               .others(LACK_THEM)
               .skipping(false)
-              .then(STAY_OFFLINE, "The operator has chosen to decide."),
+              .then(STAY_OFFLINE, "Only an operator may give the records up."),
           FOLLOWER.others(NOT_COMPARED).then(COMPARE, "The leader should have the batches."),
           FOLLOWER.others(HAVE_THEM).then(REPAIR, "Only the damaged batches need to be copied."),
           FOLLOWER

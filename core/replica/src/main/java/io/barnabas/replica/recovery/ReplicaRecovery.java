@@ -12,8 +12,10 @@ import io.barnabas.log.segment.LogCondition;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.metadata.recovery.ReplicaVersion;
+import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.world.World;
@@ -169,11 +171,23 @@ public final class ReplicaRecovery {
                     replica.inspection().condition(),
                     reliance(known),
                     others,
-                    node.links().skipsLostRecords()));
+                    skipsLostRecords(replica.id())));
     RecoveryAction action = table.apply(OtherLogs.NOT_COMPARED);
     return action == RecoveryAction.COMPARE
         ? table.apply(replica.compare(known, reliance(known), completeCopies(known), config))
         : action;
+  }
+
+  private boolean skipsLostRecords(TopicIdPartition id) {
+    return node.links().skipsLostRecords() && !holdsClusterState(id);
+  }
+
+  /**
+   * Whether the cluster rebuilds state of its own from a partition. After a gap, a coordinator or
+   * the schema registry would take an older state for the current one, and no client could tell.
+   */
+  private static boolean holdsClusterState(TopicIdPartition id) {
+    return TopicImage.isInternal(id.topic()) || id.topic().equals(SchemasProtection.TOPIC);
   }
 
   private Reliance reliance(PartitionImage known) {
@@ -321,12 +335,13 @@ public final class ReplicaRecovery {
           .formatted(completeCopies(known), command, replica.describe());
     } else if (reliance(known) == Reliance.SOLE) {
       boolean goesOn =
-          node.links().skipsLostRecords()
+          skipsLostRecords(replica.id())
               && replica.inspection().condition() != LogCondition.MISSING;
       String next =
           goesOn
               ? "It recovers by itself unless a node with a replica is down; then %s ends the wait."
-              : "%s discards what is unreadable.";
+              : (holdsClusterState(replica.id()) ? "An internal topic never skips records. " : "")
+                  + "%s discards what is unreadable.";
       return "its data is corrupt, and no other replica is known to have all of it. %s %s"
           .formatted(next.formatted(command), replica.describe());
     }

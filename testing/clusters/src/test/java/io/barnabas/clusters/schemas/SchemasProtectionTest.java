@@ -9,10 +9,17 @@ import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.partition.ElectLeaders;
 import io.barnabas.mirror.commands.MirrorRequest;
+import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -86,7 +93,7 @@ class SchemasProtectionTest {
   }
 
   @Test
-  void aReplicaThatLacksSchemasLeadsOnlyAfterTheProtectionIsEnded() {
+  void aReplicaThatLacksSchemasLeadsOnlyAtAnOperatorsRequest() {
     SimulatedCluster.run(
         1,
         3,
@@ -106,13 +113,53 @@ class SchemasProtectionTest {
               () -> cluster.isFenced(leader) && cluster.takesPart(behind));
 
           assertThat(leaderOf(cluster)).isEqualTo(PartitionImage.NO_LEADER);
-          assertThat(electUncleanly(cluster)).isEqualTo(Errors.POLICY_VIOLATION);
-          assertThat(leaderOf(cluster)).isEqualTo(PartitionImage.NO_LEADER);
+          assertThat(electAllUncleanly(cluster)).containsExactly(Errors.POLICY_VIOLATION);
 
-          Rest.configure(cluster, Rest.TOPIC, "schema.registry.protection.enable", "false");
           assertThat(electUncleanly(cluster)).isEqualTo(Errors.NONE);
           assertThat(leaderOf(cluster)).isEqualTo(behind);
+          cluster.await("it knows", 60_000, () -> cluster.image(behind).equals(cluster.newest()));
+          assertThat(new Rest(cluster, behind).register("b", "'long'")).isGreaterThan(20_000);
         });
+  }
+
+  /** The second loss takes the batches that have recorded the gap after the first one. */
+  @Test
+  void noIdIsGivenOutTwiceAfterTheNewestSchemasAreLost() {
+    Rest.run(rest -> {
+      assertThat(rest.register("kept", "'int'")).isEqualTo(1);
+      int highestId = rest.register("lost", "'long'");
+      for (int loss = 0; loss < 3; loss++) {
+        loseLastBatch(rest.cluster());
+        assertThat(rest.ok("GET /subjects")).isEqualTo("['kept']");
+        int id = rest.register("lost", "'long'");
+        assertThat(id).isGreaterThan(highestId);
+        highestId = id;
+      }
+      assertThat(rest.register("next", "'string'")).isEqualTo(highestId + 1);
+    });
+  }
+
+  private static void loseLastBatch(SimulatedCluster cluster) throws IOException {
+    cluster.stop(1);
+    SimulatedDisk disk = cluster.world().machine(SimulatedCluster.machine(1)).disk();
+    Path folder = Path.of("/data", Rest.TOPIC + "-0");
+    Path segment =
+        disk.list(folder).stream()
+            .filter(name -> name.toString().endsWith(".log"))
+            .max(Comparator.naturalOrder())
+            .map(folder::resolve)
+            .orElseThrow();
+    disk.corrupt(segment, disk.size(segment) - 3, 1);
+    cluster.startAll();
+    cluster.world().threads().sleep(TimeUnit.MINUTES.toNanos(1));
+    assertThat(leaderOf(cluster)).isEqualTo(PartitionImage.NO_LEADER);
+    assertThat(electUncleanly(cluster)).isEqualTo(Errors.NONE);
+    cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(10));
+  }
+
+  private static List<Errors> electAllUncleanly(SimulatedCluster cluster) {
+    return new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty())
+        .decide(cluster.newest(), 0).response().stream().map(ElectLeaders.Result::error).toList();
   }
 
   private static int leaderOf(SimulatedCluster cluster) {
