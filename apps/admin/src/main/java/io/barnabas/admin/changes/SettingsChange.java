@@ -51,7 +51,18 @@ public record SettingsChange(
     }
     TopicDescription topic = Topics.describe(admin, name);
     ResourceSettings.ofTopic(name).validate(admin, set, unset);
-    Map<String, TopicSettingView> now = settings(admin, name);
+    return of(admin, reports, topic, TopicSettingView.list(admin, name), set, unset);
+  }
+
+  /** Previews a change whose values the caller has validated, from the topic's current settings. */
+  public static SettingsChange of(
+      Admin admin,
+      Reports reports,
+      TopicDescription topic,
+      List<TopicSettingView> current,
+      Map<String, String> set,
+      List<String> unset) {
+    Map<String, TopicSettingView> now = byName(current);
     List<Change> changes = new ArrayList<>();
     new TreeMap<>(ResourceSettings.convertUnits(set))
         .forEach((key, it) -> changes.add(new Change(key, find(now, key).value(), it, false)));
@@ -73,7 +84,7 @@ public record SettingsChange(
     SettingWarnings.of(ResourceSettings.convertUnits(written), replicas)
         .forEach(warning -> consequences.add(Part.of(warning)));
     return new SettingsChange(
-        name,
+        topic.name(),
         topic.topicId(),
         changes,
         losses.stream().map(Part::sentence).toList(),
@@ -112,8 +123,19 @@ public record SettingsChange(
    * @throws AdminException if the topic was recreated, or one of these settings has changed
    */
   public static void confirm(Admin admin, String name, Uuid id, List<Change> changes) {
-    Map<String, TopicSettingView> now = settings(admin, name);
+    List<TopicSettingView> current = TopicSettingView.list(admin, name);
     Topics.requireSame(Topics.describe(admin, name), id);
+    requireUnchanged(current, changes);
+    ResourceSettings.ofTopic(name).alter(admin, valuesToSet(changes), namesToUnset(changes));
+  }
+
+  /**
+   * Checks that a topic's current settings are still those of a preview.
+   *
+   * @throws AdminException if one of the changed settings differs
+   */
+  public static void requireUnchanged(List<TopicSettingView> current, List<Change> changes) {
+    Map<String, TopicSettingView> now = byName(current);
     for (Change change : changes) {
       TopicSettingView setting = find(now, change.setting());
       if (!setting.value().equals(change.before())
@@ -122,11 +144,10 @@ public record SettingsChange(
             "The setting %s has changed meanwhile: start again.".formatted(change.setting()));
       }
     }
-    ResourceSettings.ofTopic(name).alter(admin, valuesToSet(changes), namesToUnset(changes));
   }
 
-  private static Map<String, TopicSettingView> settings(Admin admin, String topic) {
-    return TopicSettingView.list(admin, topic).stream()
+  private static Map<String, TopicSettingView> byName(List<TopicSettingView> settings) {
+    return settings.stream()
         .collect(Collectors.toMap(TopicSettingView::setting, setting -> setting));
   }
 

@@ -126,6 +126,14 @@ public record ResourceSettings(ConfigResource resource, String owner) {
 
   private void alter(
       Admin admin, Map<String, String> set, Collection<String> unset, AlterConfigsOptions options) {
+    Blocking.await(
+        admin.incrementalAlterConfigs(Map.of(resource, operations(set, unset)), options).all());
+  }
+
+  /**
+   * The operations of a request that sets some values, which may have units, and removes others.
+   */
+  public static List<AlterConfigOp> operations(Map<String, String> set, Collection<String> unset) {
     List<AlterConfigOp> changes = new ArrayList<>();
     convertUnits(set)
         .forEach((name, value) ->
@@ -133,7 +141,7 @@ public record ResourceSettings(ConfigResource resource, String owner) {
     for (String name : unset) {
       changes.add(new AlterConfigOp(new ConfigEntry(name, ""), AlterConfigOp.OpType.DELETE));
     }
-    Blocking.await(admin.incrementalAlterConfigs(Map.of(resource, changes), options).all());
+    return changes;
   }
 
   /**

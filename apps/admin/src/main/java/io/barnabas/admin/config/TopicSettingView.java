@@ -1,5 +1,7 @@
 package io.barnabas.admin.config;
 
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.Outcomes;
 import io.barnabas.metadata.settings.TopicSettings;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +36,22 @@ public record TopicSettingView(
     return settings.entries(admin, options).values().stream()
         .map(entry -> of(settings, entry))
         .toList();
+  }
+
+  /** Reads the settings of several topics with one request, without their descriptions. */
+  public static Outcomes<List<TopicSettingView>> ofTopics(Admin admin, List<String> topics) {
+    var configs =
+        admin
+            .describeConfigs(
+                topics.stream().map(it -> ResourceSettings.ofTopic(it).resource()).toList(),
+                new DescribeConfigsOptions().includeSynonyms(true))
+            .values();
+    return topic -> {
+      ResourceSettings settings = ResourceSettings.ofTopic(topic);
+      return Blocking.await(configs, settings.resource()).entries().stream()
+          .map(entry -> of(settings, entry))
+          .toList();
+    };
   }
 
   private static TopicSettingView of(ResourceSettings settings, ConfigEntry entry) {
