@@ -3,9 +3,11 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.admin.client.Reports;
 import io.barnabas.cli.apply.StartupApplication;
 import io.barnabas.console.ConsoleSettings;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.users.PasswordsQuery;
 import io.barnabas.server.Node;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
@@ -15,10 +17,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +130,125 @@ class ApplyCommandsTest {
       root.output("apply " + write("gone.yaml", "users: {ann: {absent: true}}"));
       assertThat(root.output("tokens list --json") + root.output("export"))
           .doesNotContain("ann:", "\"ann\"");
+    }
+  }
+
+  @Test
+  void aReaderWithoutSecretsPreviewsThePlanThatAWriterApplies() throws Exception {
+    Map<String, String> settings = new HashMap<>(SECURED);
+    settings.put("schema.registry.listener", "http://127.0.0.1:0");
+    try (ServedNode node = ServedNode.start(directory.resolve("data"), settings)) {
+      Terminal root = as(node, "root", "secret");
+      Terminal reader = as(node, "ci", "reads");
+      write("old.txt", "old");
+      write("ci.txt", "reads");
+      String setup =
+          """
+          topics: {kept: {partitions: 1}, gone: }
+          users:
+            old: {password: {file: old.txt}}
+            ci:
+              password: {file: ci.txt}
+              acls:
+                - {allow: [describe, describe-configs], topic: "*"}
+                - {allow: [describe, describe-configs], cluster: true}
+          """;
+      root.output("apply " + write("setup.yaml", setup));
+      String change =
+          """
+          topics:
+            kept: {partitions: 2, config: {retention.ms: 1d}}
+            gone: {absent: true}
+            new: {readers: [ann]}
+          users:
+            old: {password: {file: old.txt}, acls: [{allow: describe, cluster: true}]}
+            ann: {password: {file: ann.txt}, quotas: {producer_byte_rate: 1MiB}}
+          schemas: {new-value: {type: avro, schema: '"int"'}}
+          """;
+      Path file = write("change.yaml", change);
+      Terminal.Result preview = reader.run("apply --dry-run " + file);
+      assertThat(preview.exitCode()).as("%s", preview).isEqualTo(3);
+      assertThat(preview.output())
+          .contains(
+              "retention.ms: the default 604800000 (7 d) -> 86400000 (1 d)",
+              "Data loss: Records older than 1 d",
+              "producer_byte_rate: none -> 1048576 (1.0 MiB/s)",
+              "Not validated: For this, you need the operation create on this topic.",
+              "Not validated: For this, you need the operation alter-configs on this topic.",
+              "Not validated: For this, you need the operation delete on this topic.",
+              "Not validated: For this, you need the operation alter on the cluster.",
+              "The password is not compared for old.");
+      assertThat(
+              reader.errors(1, "apply --dry-run " + write("bad.yaml", change.replace(".ms", ".m"))))
+          .contains("bad.yaml:2: topics > kept > config > retention.m: ");
+      assertThat(reader.errors(1, "apply --allow-data-loss " + file))
+          .contains("topics > kept: For this, you need the operation alter-configs on this topic.");
+      assertThat(root.run("apply --dry-run " + file).output())
+          .containsOnlyOnce("Not validated: The file cannot be read");
+
+      write("ann.txt", "new");
+      String options = preview.output().substring(preview.output().indexOf("--plan")).strip();
+      assertThat(root.output("apply %s %s".formatted(file, options)))
+          .endsWith("Made 9 changes. The cluster matches the file.\n");
+
+      Properties client = new Properties();
+      client.put("bootstrap.servers", node.address());
+      client.put("security.protocol", "SASL_PLAINTEXT");
+      client.put("sasl.mechanism", "SCRAM-SHA-512");
+      client.put(
+          "sasl.jaas.config",
+          ScramLoginModule.class.getName() + " required username=ci password=reads;");
+      try (Reports reports = new Reports(client)) {
+        var guess = new PasswordsQuery("SCRAM-SHA-512", List.of("root"), Map.of());
+        assertThatThrownBy(reports.askAny(guess)::firstOrThrow)
+            .isInstanceOf(ClusterAuthorizationException.class);
+      }
+    }
+  }
+
+  @Test
+  void aTopicIsCreatedByAUserThatMayNotReadItsSettings() throws Exception {
+    write("ann.txt", "hunter2");
+    String ann =
+        "users: {ann: {password: {file: ann.txt}, acls: {allow: [create, read], topic: t}}}";
+    try (ServedNode node = ServedNode.start(directory.resolve("data"), SECURED)) {
+      Terminal root = as(node, "root", "secret");
+      root.output("apply " + write("ann.yaml", ann));
+      assertThat(as(node, "ann", "hunter2").output("apply " + write("t.yaml", "topics: {t: }")))
+          .contains("Create the topic t", "Made 1 change. The result cannot be read back.");
+      root.output("topics describe t");
+    }
+  }
+
+  @Test
+  void driftFailsOnlyADryRunAndADirectoryIsPlannedAsOne() throws Exception {
+    Path teams = directory.resolve("teams");
+    Files.createDirectories(teams.resolve(".github"));
+    Files.createDirectories(teams.resolve("shop"));
+    write("teams/.github/ci.yml", "jobs:");
+    write("teams/shop/order.json", "{}");
+    write("teams/shop/shop.YAML", "owns: {topics: shop.}\ntopics: {shop.a: {readers: bill}}");
+    write("teams/billing.yml", "owns: {topics: bill., users: bill}\nusers: {bill: }");
+    NodeSettings settings = settings(Map.of("listeners", "PLAINTEXT://127.0.0.1:0"));
+    try (Node node = Node.start(RealWorld.create(), settings)) {
+      assertThat(node.awaitReady()).isTrue();
+      Terminal terminal = new Terminal("-b 127.0.0.1:" + node.addresses().getFirst().getPort());
+      terminal.output("topics create shop.rogue");
+      assertThat(appliesAtFirstAttempt(node, settings, teams)).isTrue();
+      assertThat(terminal.output("apply " + teams))
+          .contains("Drift: The topic shop.rogue", "differs from the file in 1 place.");
+      Terminal.Result preview = terminal.run("apply --dry-run --json " + teams);
+      assertThat(preview.exitCode()).isEqualTo(3);
+      assertThat(preview.output())
+          .contains("\"drift\":[{\"kind\":\"TOPIC\",\"name\":\"shop.rogue\"");
+
+      assertThat(terminal.errors(1, "apply --owns shop " + teams)).contains("billing.yml:1: owns");
+      assertThat(terminal.errors(2, "apply --owns= --prune " + teams)).contains("not empty");
+      assertThat(terminal.errors(1, "apply --prune " + teams)).contains("--allow-data-loss");
+      terminal.output("apply --prune --allow-data-loss " + teams);
+      assertThat(terminal.output("apply --dry-run " + teams))
+          .isEqualTo("The cluster matches the file.\n");
+      assertThat(node.image().topicIds()).containsOnlyKeys("shop.a");
     }
   }
 

@@ -1,109 +1,208 @@
 package io.barnabas.admin.apply;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.apply.Change.Action;
+import io.barnabas.admin.apply.Step.Planned;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.declared.Declaration;
+import io.barnabas.admin.declared.Declaration.Section;
 import io.barnabas.admin.declared.Declaration.User;
 import io.barnabas.admin.declared.Names;
+import io.barnabas.admin.declared.Ownership;
+import io.barnabas.admin.declared.Value;
 import io.barnabas.admin.security.Acl;
 import io.barnabas.admin.security.AclChange;
+import io.barnabas.admin.security.AclDefects;
 import io.barnabas.admin.security.AclEffect;
+import io.barnabas.admin.security.AclRules;
 import io.barnabas.admin.security.Acls;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.security.authorizer.Authorizer.Subject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Plans the changes that give each declared principal exactly its declared ACLs. */
+/** Plans the changes of ACLs, and finds those that are drift. */
 final class AclPlanner {
-  private record Difference(User user, List<AclBinding> added, List<AclBinding> removed) {}
-
   private final Draft draft;
-  private final Map<String, Set<AclBinding>> liveByPrincipal;
+  private final Declaration declaration;
+  private final Map<AclBinding, Value> declared;
 
-  AclPlanner(Draft draft, Collection<AclBinding> live) {
+  AclPlanner(Draft draft) {
     this.draft = draft;
-    liveByPrincipal =
-        live.stream()
-            .collect(Collectors.groupingBy(acl -> acl.entry().principal(), Collectors.toSet()));
+    declaration = draft.declaration();
+    declared = declaration.grants().acls();
   }
 
-  void plan() {
-    List<Difference> differences =
-        draft.declaration().users().stream()
-            .map(this::compare)
-            .filter(it -> !it.added().isEmpty() || !it.removed().isEmpty())
-            .collect(Collectors.toCollection(ArrayList::new));
-    if (differences.isEmpty()) {
+  /** Returns the ACLs that the cluster has now, or none if they are not compared. */
+  Collection<AclBinding> plan() {
+    boolean isNeeded = declaration.has(Section.USERS) || !declaration.grants().isEmpty();
+    if (isNeeded) {
+      draft.requireOnCluster(AclOperation.DESCRIBE);
+    } else if (!declaration.owns().hasAnyResource()) {
+      return List.of();
+    } else if (!draft.mayOnCluster(AclOperation.DESCRIBE)) {
+      draft.warn(
+          "ACLs are not compared. For that, you need the operation describe on the cluster.");
+      return List.of();
+    }
+    Set<AclBinding> live = new HashSet<>(Acls.allIfListed(draft.admin(), this::planWithoutAcls));
+    refuseDefects();
+    List<AclBinding> added = declared.keySet().stream().filter(it -> !live.contains(it)).toList();
+    List<AclBinding> removed = findRemoved(live);
+    if (!added.isEmpty() || !removed.isEmpty()) {
+      planChanges(added, removed);
+    }
+    return List.copyOf(live);
+  }
+
+  private void planWithoutAcls(String cause) {
+    if (!declared.isEmpty()) {
+      throw new AdminException("Take the ACLs out of the file. " + cause);
+    }
+    draft.warn("ACLs are not compared. " + cause);
+  }
+
+  /** An ACL that matches no client is refused even if it exists, because it only seems to work. */
+  private void refuseDefects() {
+    if (declared.isEmpty()) {
       return;
     }
-    draft.requireOnCluster(AclOperation.ALTER);
+    AclRules rules = AclRules.readIfAllowed(draft.admin()).orElse(AclRules.STRICT);
+    Set<Value> refused = new HashSet<>();
+    declared.forEach((acl, place) ->
+        defectOf(acl, rules)
+            .filter(_ -> refused.add(place))
+            .ifPresent(reason -> draft.refuse(place, reason)));
+  }
+
+  /** Says why a file cannot have an ACL; empty if it can. */
+  static Optional<String> defectOf(AclBinding acl, AclRules rules) {
+    return Acls.hasUselessWildcard(acl.pattern())
+        ? Optional.of("No topic's name contains a star. Leave it out, and add prefixed: true.")
+        : AclDefects.of(acl, rules);
+  }
+
+  private List<AclBinding> findRemoved(Set<AclBinding> live) {
+    List<AclBinding> ours = new ArrayList<>();
+    List<AclBinding> foreign = new ArrayList<>();
+    for (AclBinding acl : live) {
+      if (!declared.containsKey(acl)) {
+        boolean isOurs =
+            declaration.grants().hasListFor(acl) || declaration.owns().covers(acl.pattern());
+        (isOurs ? ours : foreign).add(acl);
+      }
+    }
+    warnOfForeign(foreign);
+    ours.sort(Comparator.comparing(AclPlanner::nameOf).thenComparing(AclPlanner::describe));
+    List<AclBinding> removed = new ArrayList<>();
+    for (AclBinding acl : ours) {
+      if (declaration.grants().hasListFor(acl)
+          || draft.prunes(
+              Drift.Kind.ACL,
+              nameOf(acl),
+              "An ACL of %s is not in the file: %s."
+                  .formatted(VisibleText.show(nameOf(acl)), describe(acl)))) {
+        removed.add(acl);
+      }
+    }
+    return removed;
+  }
+
+  /**
+   * Names the owned users that keep access which their owner would not expect: any access of a user
+   * that should not exist, and access to the whole cluster.
+   */
+  private void warnOfForeign(List<AclBinding> foreign) {
+    Set<String> present =
+        declaration.users().stream()
+            .filter(user -> !user.isAbsent())
+            .map(User::name)
+            .collect(Collectors.toSet());
+    List<String> names =
+        foreign.stream()
+            .filter(acl -> !present.contains(nameOf(acl)) || Ownership.isClusterWide(acl.pattern()))
+            .map(AclPlanner::nameOf)
+            .filter(name -> declaration.owns().has(Section.USERS, name))
+            .distinct()
+            .sorted()
+            .map(VisibleText::show)
+            .toList();
+    if (!names.isEmpty()) {
+      draft.warn(
+          "These users keep ACLs on resources that the file does not own: %s."
+              .formatted(Amounts.abbreviatedList(names)));
+    }
+  }
+
+  private void planChanges(List<AclBinding> added, List<AclBinding> removed) {
+    List<String> unvalidated = draft.validateOnCluster(AclOperation.ALTER);
     Subject caller = caller();
-    checkEffect(differences, caller);
+    checkEffect(new AclChange(added, removed), caller, unvalidated.isEmpty());
     // With allow.everyone.if.no.acl.found, any ACL on the cluster ends the caller's access unless
     // the caller has one too. So the caller's ACLs are added first, and removed last.
-    differences.sort(
-        Comparator.comparing((Difference it) -> !it.user().principal().equals(caller.principal()))
-            .thenComparing(it -> !it.user().name().equals("*")));
-    for (Difference each : differences) {
-      if (!each.added().isEmpty()) {
-        draft.add(
-            Change.of(Action.ADD_ACLS, each.user().name(), describe(each.added())),
-            () -> Acls.create(draft.admin(), each.added()));
-      }
-    }
-    for (Difference each : differences.reversed()) {
-      if (!each.removed().isEmpty()) {
-        draft.add(
-            Change.of(Action.REMOVE_ACLS, each.user().name(), describe(each.removed())),
-            () -> Acls.deleteExactly(draft.admin(), each.removed()));
-      }
-    }
+    String own = Names.ofPrincipal(caller.principal());
+    Comparator<String> callerFirst =
+        Comparator.comparing((String name) -> !name.equals(own))
+            .thenComparing(name -> !name.equals("*"));
+    addSteps(
+        Action.ADD_ACLS, added, callerFirst, unvalidated, acls -> Acls.create(draft.admin(), acls));
+    addSteps(
+        Action.REMOVE_ACLS,
+        removed,
+        callerFirst.reversed(),
+        unvalidated,
+        acls -> Acls.deleteExactly(draft.admin(), acls));
   }
 
-  private Difference compare(User user) {
-    Set<AclBinding> live = liveByPrincipal.getOrDefault(user.principal(), Set.of());
-    List<AclBinding> added = new ArrayList<>();
-    user.acls()
-        .forEach((acl, place) -> {
-          if (!live.contains(acl)) {
-            added.add(acl);
-            if (Acls.hasUselessWildcard(acl.pattern())) {
-              draft.refuse(
-                  place.childOrSelf("topic"),
-                  "No topic's name contains a star. Leave it out, and add prefixed: true.");
-            }
-          }
+  /** Makes one change for each principal, or several if its ACLs exceed one request. */
+  private void addSteps(
+      Action action,
+      List<AclBinding> acls,
+      Comparator<String> order,
+      List<String> unvalidated,
+      Consumer<List<AclBinding>> request) {
+    Map<String, List<AclBinding>> byName =
+        acls.stream()
+            .collect(
+                Collectors.groupingBy(AclPlanner::nameOf, LinkedHashMap::new, Collectors.toList()));
+    List<Planned<List<AclBinding>>> planned = new ArrayList<>();
+    for (var each : byName.entrySet().stream().sorted(Map.Entry.comparingByKey(order)).toList()) {
+      for (List<AclBinding> part : Batches.split(each.getValue(), _ -> 1)) {
+        List<String> details = part.stream().map(AclPlanner::describe).toList();
+        planned.add(Planned.of(Change.of(action, each.getKey(), details, unvalidated), "", part));
+      }
+    }
+    draft.addAll(
+        planned,
+        List::size,
+        batch -> {
+          request.accept(batch.stream().flatMap(List::stream).toList());
+          return _ -> {};
         });
-    return new Difference(
-        user,
-        added,
-        live.stream()
-            .filter(acl -> !user.acls().containsKey(acl))
-            .sorted(Comparator.comparing(AclBinding::toString))
-            .toList());
   }
 
-  private void checkEffect(List<Difference> differences, Subject caller) {
-    AclEffect effect =
-        new AclChange(
-                differences.stream().flatMap(it -> it.added().stream()).toList(),
-                differences.stream().flatMap(it -> it.removed().stream()).toList())
-            .effect(draft.admin(), caller, List.of());
-    if (effect.locksOutCaller()) {
+  private void checkEffect(AclChange change, Subject caller, boolean managesAcls) {
+    AclEffect effect = change.effect(draft.admin(), caller, List.of());
+    if (effect.locksOutCaller() && managesAcls) {
       draft.refuse(
-          draft
-              .declaration()
-              .place()
-              .childOrSelf("users")
-              .childOrSelf(Names.ofPrincipal(caller.principal())),
+          declaration.users().stream()
+              .filter(user -> user.principal().equals(caller.principal()))
+              .map(User::place)
+              .findFirst()
+              .orElse(declaration.placeOf("users")),
           ("With these ACLs, %s could no longer manage ACLs. Allow it alter on the cluster, or"
                   + " apply the file as another user.")
               .formatted(caller.principal()));
@@ -116,7 +215,7 @@ final class AclPlanner {
       draft.warn(
           "%s%s loses %s on %s."
               .formatted(
-                  loss.principal(),
+                  VisibleText.show(loss.principal()),
                   describeHost(loss.host()),
                   String.join(", ", loss.operations()),
                   loss.resource()));
@@ -143,19 +242,20 @@ final class AclPlanner {
                     + " you out. See 'barnabas cluster status'."));
   }
 
-  private static List<String> describe(List<AclBinding> acls) {
-    return acls.stream()
-        .map(acl ->
-            "%s %s on %s%s"
-                .formatted(
-                    Acl.text(acl.entry().permissionType()),
-                    Acl.text(acl.entry().operation()),
-                    Acl.text(acl.pattern()),
-                    describeHost(acl.entry().host())))
-        .toList();
+  static String nameOf(AclBinding acl) {
+    return Names.ofPrincipal(acl.entry().principal());
+  }
+
+  static String describe(AclBinding acl) {
+    return "%s %s on %s%s"
+        .formatted(
+            Acl.text(acl.entry().permissionType()),
+            Acl.text(acl.entry().operation()),
+            Acl.text(acl.pattern()),
+            describeHost(acl.entry().host()));
   }
 
   private static String describeHost(String host) {
-    return host.equals("*") ? "" : " from " + host;
+    return host.equals("*") ? "" : " from " + VisibleText.show(host);
   }
 }

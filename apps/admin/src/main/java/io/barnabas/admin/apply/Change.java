@@ -1,5 +1,6 @@
 package io.barnabas.admin.apply;
 
+import io.barnabas.admin.VisibleText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,9 +10,15 @@ import java.util.List;
  * @param name of the topic, user, quota entity or subject
  * @param details lines with the old and the new values
  * @param losses sentences on the records or schemas that the change deletes
+ * @param unvalidated sentences on why a preview could not tell whether the change will succeed
  */
 public record Change(
-    Action action, String name, List<String> details, List<String> warnings, List<String> losses) {
+    Action action,
+    String name,
+    List<String> details,
+    List<String> warnings,
+    List<String> losses,
+    List<String> unvalidated) {
 
   /**
    * The kinds of changes, in the order in which they are made. Additions precede removals, since an
@@ -28,6 +35,7 @@ public record Change(
     REGISTER_SCHEMA("Register a schema for %s"),
     CHANGE_SETTINGS("Change the settings of %s"),
     DELETE_TOPIC("Delete the topic %s"),
+    DELETE_VERSIONS("Delete the newer versions of %s"),
     DELETE_SUBJECT("Delete the subject %s"),
     DELETE_USER("Delete the user %s"),
     REMOVE_QUOTAS("Remove the quotas of %s"),
@@ -42,8 +50,8 @@ public record Change(
     }
   }
 
-  static Change of(Action action, String name, List<String> details) {
-    return new Change(action, name, details, List.of(), List.of());
+  static Change of(Action action, String name, List<String> details, List<String> unvalidated) {
+    return new Change(action, name, details, List.of(), List.of(), unvalidated);
   }
 
   static String difference(String key, Object before, Object after) {
@@ -51,7 +59,7 @@ public record Change(
   }
 
   public String title() {
-    return action.title.replace("%s", name);
+    return action.title.replace("%s", VisibleText.show(name));
   }
 
   /** The title, and the indented lines below it. */
@@ -60,6 +68,7 @@ public record Change(
     details.forEach(each -> lines.add("  " + each));
     warnings.forEach(each -> lines.add("  Warning: " + each));
     losses.forEach(each -> lines.add("  Data loss: " + each));
+    unvalidated.forEach(each -> lines.add("  Not validated: " + each));
     return lines;
   }
 }

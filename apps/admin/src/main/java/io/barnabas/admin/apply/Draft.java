@@ -2,6 +2,7 @@ package io.barnabas.admin.apply;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.apply.Step.Planned;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.declared.Declaration;
 import io.barnabas.admin.declared.Declaration.Section;
@@ -12,44 +13,50 @@ import io.barnabas.formats.schema.InvalidSchemaException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what the planners find: steps, warnings, and the problems that prevent every step. */
+/**
+ * Collects what the planners find: steps, drift, warnings, and the problems that prevent every
+ * step.
+ */
 final class Draft {
-  static final String UNCHANGED = "\nNothing was changed.";
+  static final String THIS_TOPIC = "this topic";
 
+  private static final String THE_CLUSTER = "the cluster";
   private static final int MAX_PROBLEMS = 20;
-
-  /**
-   * A change and the code that makes it.
-   *
-   * @param basis what the change depends on beside its details, such as the ID of its topic
-   */
-  record Step(Change change, String basis, Runnable action) {}
 
   private final Admin admin;
   private final Reports reports;
   private final Declaration declaration;
+  private final Plan.Options options;
+  private final Batches batches;
   private final List<Step> steps = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
-  private final Map<String, List<String>> undeclared = new TreeMap<>();
+  private final List<Drift> drift = new ArrayList<>();
+  private final Map<Section, List<String>> undeclared = new EnumMap<>(Section.class);
   private @Nullable AllowedOperations onCluster;
 
-  Draft(Admin admin, Reports reports, Declaration declaration) {
+  Draft(Admin admin, Reports reports, Declaration declaration, Plan.Options options) {
     this.admin = admin;
     this.reports = reports;
     this.declaration = declaration;
+    this.options = options;
+    batches = new Batches(options.progress());
   }
 
   Admin admin() {
@@ -64,12 +71,53 @@ final class Draft {
     return declaration;
   }
 
-  void add(Change change, Runnable action) {
-    add(change, "", action);
+  Plan.Options options() {
+    return options;
   }
 
+  Batches batches() {
+    return batches;
+  }
+
+  /** Adds a change that has its own request. The basis is as in {@link Planned#of}. */
   void add(Change change, Object basis, Runnable action) {
-    steps.add(new Step(change, basis.toString(), action));
+    addAsOne(List.of(Planned.of(change, basis, action)), _ -> Runnable::run);
+  }
+
+  /** Adds changes of one kind, in as few requests as their weights allow. */
+  <T> void addAll(
+      List<Planned<T>> all, ToIntFunction<T> weightOf, Function<List<T>, Consumer<T>> request) {
+    Batches.split(all, each -> weightOf.applyAsInt(each.item()))
+        .forEach(batch -> addAsOne(batch, request));
+  }
+
+  /**
+   * Adds changes of one kind that are made together.
+   *
+   * @param request sends the items. Its result waits for one item, and throws that item's failure
+   */
+  <T> void addAsOne(List<Planned<T>> batch, Function<List<T>, Consumer<T>> request) {
+    List<T> items = batch.stream().map(Planned::item).toList();
+    steps.add(
+        new Step(
+            batch,
+            () -> {
+              Consumer<T> outcomes = request.apply(items);
+              return index -> outcomes.accept(items.get(index));
+            }));
+  }
+
+  /** Returns true if the caller should plan the removal of this drift, and otherwise records it. */
+  boolean prunes(Drift.Kind kind, String name, String sentence) {
+    if (!options.prunes()) {
+      drift.add(new Drift(kind, name, sentence));
+    }
+    return options.prunes();
+  }
+
+  /** The place for problems with an object that is pruned, and so is in no file. */
+  Value placeOfPruned(String name) {
+    return declaration.placeOf("owns").about(name);
   }
 
   void warn(String sentence) {
@@ -111,46 +159,94 @@ final class Draft {
     }
   }
 
-  /** Checks for a permission in advance, for a request that has no dry run or no clear refusal. */
-  void requireOnCluster(AclOperation operation) {
+  boolean mayOnCluster(AclOperation operation) {
     if (onCluster == null) {
       onCluster = AllowedOperations.onCluster(admin);
     }
-    if (!onCluster.operations().contains(operation)) {
-      throw new AdminException(
-          "For this, you need the operation %s on the cluster.".formatted(Acl.text(operation)));
+    return onCluster.operations().contains(operation);
+  }
+
+  /** Checks for a permission that the comparison itself needs. */
+  void requireOnCluster(AclOperation operation) {
+    if (!mayOnCluster(operation)) {
+      throw new AdminException(needs(operation, THE_CLUSTER));
     }
   }
 
-  /** Records the existing objects that the file owns, but does not name. */
-  void reportUndeclared(Section section, Collection<String> existing, Set<String> declared) {
+  /** Checks for a permission that a change needs. See {@link #unvalidated} for the result. */
+  List<String> validateOnCluster(AclOperation operation) {
+    return mayOnCluster(operation) ? List.of() : lacking(operation, THE_CLUSTER);
+  }
+
+  /** Awaits the dry run of a topic's change. See {@link #unvalidated} for the result. */
+  List<String> validate(AclOperation needed, Runnable trial) {
+    try {
+      trial.run();
+      return List.of();
+    } catch (AuthorizationException _) {
+      return lacking(needed, THIS_TOPIC);
+    }
+  }
+
+  List<String> lacking(AclOperation operation, String resource) {
+    return unvalidated(needs(operation, resource));
+  }
+
+  /**
+   * Handles a permission or a secret that a change needs and the caller lacks. A preview gets the
+   * sentence as a mark for the change, since another user may apply it.
+   *
+   * @throws AdminException unless this is a preview
+   */
+  List<String> unvalidated(String sentence) {
+    if (!options.isPreview()) {
+      throw new AdminException(sentence);
+    }
+    return List.of(sentence);
+  }
+
+  private static String needs(AclOperation operation, String resource) {
+    return "For this, you need the operation %s on %s.".formatted(Acl.text(operation), resource);
+  }
+
+  /** Records the existing objects that the files do not name, and returns those that they own. */
+  List<String> findUndeclared(Section section, Collection<String> existing, Set<String> declared) {
+    Predicate<String> isOwned = name -> declaration.owns().has(section, name);
     List<String> names =
         existing.stream()
-            .filter(name -> declaration.owns(section, name) && !declared.contains(name))
+            .filter(name -> !declared.contains(name))
+            .filter(name -> isOwned.test(name) || declaration.unlimited().contains(section))
             .distinct()
             .sorted()
             .toList();
-    if (!names.isEmpty()) {
-      undeclared.put(section.key(), names);
+    List<String> staying =
+        options.prunes() ? names.stream().filter(isOwned.negate()).toList() : names;
+    if (!staying.isEmpty()) {
+      undeclared.put(section, staying);
     }
+    return names.stream().filter(isOwned).toList();
   }
 
   void throwIfRefused() {
     if (!problems.isEmpty()) {
-      throw new AdminException(String.join("\n", problems) + UNCHANGED);
+      throw new AdminException(String.join("\n", problems) + "\nNothing was changed.");
     }
   }
 
   /** The steps in the order of their actions, and otherwise in the order of their planning. */
   List<Step> orderedSteps() {
-    return steps.stream().sorted(Comparator.comparing(step -> step.change().action())).toList();
+    return steps.stream().sorted(Comparator.comparing(Step::rank)).toList();
   }
 
   List<String> warnings() {
     return List.copyOf(warnings);
   }
 
-  Map<String, List<String>> undeclared() {
+  List<Drift> drift() {
+    return List.copyOf(drift);
+  }
+
+  Map<Section, List<String>> undeclared() {
     return undeclared;
   }
 }

@@ -1,20 +1,24 @@
 package io.barnabas.admin.apply;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.Quotas;
 import io.barnabas.admin.declared.Declaration.Section;
 import io.barnabas.admin.declared.Names;
+import io.barnabas.admin.declared.Ownership;
 import io.barnabas.admin.declared.YamlWriter;
-import io.barnabas.admin.schemas.SchemaText;
-import io.barnabas.admin.schemas.SubjectVersion;
 import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.security.Acl;
+import io.barnabas.admin.security.AclRules;
 import io.barnabas.admin.security.Acls;
+import io.barnabas.admin.security.Principals;
 import io.barnabas.admin.security.Users;
 import io.barnabas.admin.topics.Topics;
-import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.SettingUnits;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,49 +30,95 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Describes a cluster as a declaration, whose application to that cluster changes nothing.
- *
- * @param prefixes select the objects by name, and become the file's {@code owns}; empty for all
- * @param warnings receives a sentence for each thing that the file leaves out
+ * Describes a cluster as a declaration. Applying it changes nothing in that cluster, and makes an
+ * empty one equal, except for the {@link #omissions}.
  */
-public record Export(
-    Admin admin, Reports reports, List<String> prefixes, Consumer<String> warnings) {
+public final class Export {
+  private static final String HEADER =
+      "# An export never has records, offsets, passwords, tokens, or the placement of"
+          + " partitions.\n";
 
-  /** Returns the YAML text of these sections. All quotas are exported with the users. */
-  public String yaml(Set<Section> sections) {
-    return YamlWriter.write(document(sections));
+  private final Admin admin;
+  private final List<String> prefixes;
+  private final Batches batches;
+  private final Omissions omissions = new Omissions();
+  private final Map<String, Object> document = new LinkedHashMap<>();
+
+  private Export(Admin admin, List<String> prefixes, Consumer<String> progress) {
+    this.admin = admin;
+    this.prefixes = prefixes;
+    batches = new Batches(progress);
   }
 
-  /** Returns the same declaration as maps, lists and values. */
-  public Map<String, Object> document(Set<Section> sections) {
-    Map<String, Object> document = new LinkedHashMap<>();
-    document.put("version", 1);
-    document.put("cluster", Blocking.await(admin.describeCluster().clusterId()));
-    if (!prefixes.isEmpty()) {
-      Map<String, Object> owns = new LinkedHashMap<>();
-      sections.stream().sorted().forEach(section -> owns.put(section.key(), prefixes));
-      document.put("owns", owns);
-    }
-    if (sections.contains(Section.TOPICS)) {
-      putUnlessEmpty(document, "topics", topics());
-    }
-    if (sections.contains(Section.USERS)) {
-      List<Quotas> quotas = Quotas.list(admin);
-      putUnlessEmpty(document, "users", users(quotas));
-      putUnlessEmpty(document, "quotas", otherQuotas(quotas));
-    }
-    if (sections.contains(Section.SCHEMAS)) {
-      putUnlessEmpty(document, "schemas", schemas());
-    }
+  /**
+   * Reads these sections of a cluster. All quotas are exported with the users.
+   *
+   * @param prefixes select the objects by name, and become the file's {@code owns}; empty for all
+   * @param progress receives a line every few seconds while a large cluster is read
+   */
+  public static Export of(
+      Admin admin,
+      Reports reports,
+      List<String> prefixes,
+      Set<Section> sections,
+      Consumer<String> progress) {
+    Export export = new Export(admin, prefixes, progress);
+    export.read(reports.patient(), sections.stream().sorted().toList());
+    return export;
+  }
+
+  public String yaml() {
+    return HEADER + YamlWriter.write(document);
+  }
+
+  /** The same declaration as maps, lists and values. */
+  public Map<String, Object> document() {
     return document;
   }
 
-  private static void putUnlessEmpty(Map<String, Object> target, String key, Object value) {
+  /** A sentence for each kind of thing that the cluster has and the file leaves out. */
+  public List<String> omissions() {
+    return omissions.sentences();
+  }
+
+  private void read(Reports reports, List<Section> sections) {
+    document.put("version", 1);
+    document.put("cluster", Blocking.await(admin.describeCluster().clusterId()));
+    Optional<Ownership> owns =
+        Optional.of(Ownership.of(sections, prefixes)).filter(_ -> !prefixes.isEmpty());
+    owns.ifPresent(it -> document.put("owns", it.prefixes()));
+    if (sections.contains(Section.TOPICS)) {
+      putUnlessEmpty(document, "topics", topics());
+    }
+    Map<String, Map<String, Object>> users = new TreeMap<>();
+    boolean hasUsers = sections.contains(Section.USERS);
+    // A file that owns topics also owns the ACLs on them.
+    if (hasUsers || owns.filter(Ownership::hasAnyResource).isPresent()) {
+      addAcls(users, owns);
+    }
+    List<Quotas> quotas = hasUsers ? quotas() : List.of();
+    if (hasUsers) {
+      addUsers(users, quotas);
+    }
+    putUnlessEmpty(document, "users", users);
+    putUnlessEmpty(document, "quotas", otherQuotas(quotas));
+    if (sections.contains(Section.SCHEMAS)) {
+      SchemaExport schemas = new SchemaExport(new Subjects(reports), omissions, batches);
+      putUnlessEmpty(document, "schemas", schemas.section(this::isSelected));
+    }
+    if (prefixes.isEmpty() && sections.size() == Section.values().length) {
+      omissions.addWhatTheFormatLacks(admin, reports);
+    }
+  }
+
+  static void putUnlessEmpty(Map<String, Object> target, String key, Object value) {
     if (!value.equals(Map.of()) && !value.equals(List.of())) {
       target.put(key, value);
     }
@@ -78,21 +128,14 @@ public record Export(
     return prefixes.isEmpty() || prefixes.stream().anyMatch(name::startsWith);
   }
 
-  private void warnOf(List<String> names, String sentence) {
-    if (!names.isEmpty()) {
-      warnings.accept("%s: %s.".formatted(sentence, Amounts.abbreviatedList(names)));
-    }
-  }
-
   private Map<String, Object> topics() {
     List<String> names =
         Topics.names(admin, false).stream()
             .filter(name -> isSelected(name) && !Names.isInternalTopic(name))
             .sorted()
             .toList();
-    LiveTopics live = new LiveTopics(admin, names);
+    LiveTopics live = new LiveTopics(admin, names, batches);
     Map<String, Object> topics = new TreeMap<>();
-    List<String> uneven = new ArrayList<>();
     for (TopicDescription topic : names.stream().flatMap(it -> live.find(it).stream()).toList()) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("partitions", topic.partitions().size());
@@ -100,48 +143,101 @@ public record Export(
       if (counts.size() == 1) {
         fields.put("replicas", counts.first());
       } else {
-        uneven.add(topic.name());
+        omissions.add(
+            "The key replicas is left out where the count is uneven or changing", topic.name());
       }
-      putUnlessEmpty(fields, "config", live.ownSettings(topic.name()));
+      putUnlessEmpty(fields, "config", withUnits(live.ownSettings(topic.name())));
       topics.put(topic.name(), fields);
     }
-    warnOf(uneven, "The key replicas is left out where the count is uneven or changing");
     return topics;
   }
 
-  private Map<String, Map<String, Object>> users(List<Quotas> quotas) {
-    Map<String, Map<String, Object>> users = new TreeMap<>();
-    List<String> withPassword =
-        Users.list(admin).stream()
-            .map(it -> keyOfUser(it.user()))
-            .filter(this::isSelected)
-            .toList();
-    withPassword.forEach(name -> users.put(name, new LinkedHashMap<>()));
-    warnOf(withPassword, "Passwords cannot be read, so the file has none for these users");
-    Acls.sorted(Acls.allIfListed(admin, cause -> warnings.accept("The file has no ACLs. " + cause)))
-        .stream()
-        .collect(Collectors.groupingBy(acl -> Names.ofPrincipal(acl.principal())))
-        .forEach((name, acls) ->
-            users.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put("acls", aclItems(acls)));
-    for (Quotas each : quotas) {
-      if (each.entity().size() == 1) {
-        userOf(each)
-            .ifPresent(name ->
-                users
-                    .computeIfAbsent(name, _ -> new LinkedHashMap<>())
-                    .put("quotas", each.quotas()));
-      }
-    }
-    users.keySet().removeIf(name -> !isSelected(name));
-    return users;
+  private static Map<String, Object> withUnits(Map<String, ?> values) {
+    Map<String, Object> written = new TreeMap<>();
+    values.forEach((name, value) -> {
+      String text = SettingUnits.format(name, value.toString());
+      written.put(name, text.equals(value.toString()) ? value : text);
+    });
+    return written;
   }
 
-  private static String keyOfUser(String user) {
-    return Names.ofPrincipal(Names.principalOfUser(user));
+  private void addAcls(Map<String, Map<String, Object>> users, Optional<Ownership> owns) {
+    Collection<AclBinding> all = readAcls();
+    AclRules rules = AclRules.readIfAllowed(admin).orElse(AclRules.STRICT);
+    List<AclBinding> exported = new ArrayList<>();
+    for (AclBinding acl : all.stream().sorted(Comparator.comparing(AclPlanner::nameOf)).toList()) {
+      String name = AclPlanner.nameOf(acl);
+      if (!owns.map(it -> it.covers(acl.pattern())).orElse(true)) {
+        if (owns.orElseThrow().has(Section.USERS, name)) {
+          omissions.add("The file lacks these ACLs, whose resources it does not own", textOf(acl));
+        }
+      } else if (AclPlanner.defectOf(acl, rules).isPresent()) {
+        omissions.add(Omissions.DEFECTIVE, textOf(acl));
+      } else {
+        exported.add(acl);
+      }
+    }
+    Acls.sorted(exported).stream()
+        .collect(Collectors.groupingBy(acl -> Names.ofPrincipal(acl.principal())))
+        .forEach((name, acls) -> fieldsOf(users, name).put("acls", aclItems(acls)));
+  }
+
+  private Collection<AclBinding> readAcls() {
+    try {
+      return Acls.allIfListed(admin, cause -> omissions.add("The file has no ACLs. " + cause));
+    } catch (ClusterAuthorizationException _) {
+      omissions.add("The file has no ACLs. For them, you need describe on the cluster.");
+      return List.of();
+    }
+  }
+
+  private static String textOf(AclBinding acl) {
+    return "%s for %s"
+        .formatted(AclPlanner.describe(acl), VisibleText.show(AclPlanner.nameOf(acl)));
+  }
+
+  private static Map<String, Object> fieldsOf(Map<String, Map<String, Object>> users, String name) {
+    return users.computeIfAbsent(name, _ -> new LinkedHashMap<>());
+  }
+
+  private void addUsers(Map<String, Map<String, Object>> users, List<Quotas> quotas) {
+    for (Users.User user : Users.list(admin)) {
+      String name = Names.ofUser(user.user());
+      if (!isSelected(name)) {
+        continue;
+      }
+      if (Principals.userNameDefect(user.user()).isPresent()) {
+        omissions.add(Omissions.DEFECTIVE, "the user " + VisibleText.show(user.user()));
+      } else {
+        fieldsOf(users, name);
+        omissions.add("Passwords cannot be read, so the file has none for these users", name);
+      }
+    }
+    for (Quotas each : quotas) {
+      userOf(each)
+          .filter(_ -> each.entity().size() == 1)
+          .ifPresent(name -> fieldsOf(users, name).put("quotas", withUnits(each.quotas())));
+    }
+  }
+
+  /** The selected quotas that a file can have. */
+  private List<Quotas> quotas() {
+    List<Quotas> exported = new ArrayList<>();
+    for (Quotas each : Quotas.list(admin)) {
+      if (!userOf(each).map(this::isSelected).orElse(prefixes.isEmpty())) {
+        continue;
+      }
+      if (Quotas.defect(new ClientQuotaEntity(each.entity())).isPresent()) {
+        omissions.add(Omissions.DEFECTIVE, "the quotas of " + Quotas.text(each.entity()));
+      } else {
+        exported.add(each);
+      }
+    }
+    return exported;
   }
 
   private static Optional<String> userOf(Quotas quotas) {
-    return Optional.ofNullable(quotas.entity().get(ClientQuotaEntity.USER)).map(Export::keyOfUser);
+    return Names.userOf(new ClientQuotaEntity(quotas.entity()));
   }
 
   /** Makes one item of the ACLs that differ only in their operation. */
@@ -172,62 +268,18 @@ public record Export(
     return items;
   }
 
-  private List<Map<String, Object>> otherQuotas(List<Quotas> quotas) {
+  private static List<Map<String, Object>> otherQuotas(List<Quotas> quotas) {
     List<Map<String, Object>> items = new ArrayList<>();
     for (Quotas each : quotas) {
-      Optional<String> user = userOf(each);
-      if (user.map(name -> each.entity().size() > 1 && isSelected(name))
-          .orElse(prefixes.isEmpty())) {
+      if (userOf(each).isEmpty() || each.entity().size() > 1) {
         Map<String, Object> item = new LinkedHashMap<>();
         each.entity()
             .forEach((type, name) ->
                 item.put(name == null ? "default-" + type : type, name == null ? true : name));
-        item.put("limits", each.quotas());
+        item.put("limits", withUnits(each.quotas()));
         items.add(item);
       }
     }
     return items;
-  }
-
-  private Map<String, Object> schemas() {
-    Subjects registry = new Subjects(reports);
-    Map<String, SubjectVersion> latest = new TreeMap<>();
-    for (String name : registry.namesIfAny().orElse(List.of())) {
-      if (isSelected(name)) {
-        registry.latest(name).ifPresent(version -> latest.put(name, version));
-      }
-    }
-    Map<String, Object> subjects = new TreeMap<>();
-    latest.forEach((name, version) -> {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("compatibility", registry.compatibilityLevel(Optional.of(name)));
-      fields.put("type", Acl.text(version.type()));
-      putUnlessEmpty(
-          fields,
-          "references",
-          version.references().stream().map(it -> referenceItem(it, latest)).toList());
-      fields.put("schema", version.text().indented().stripTrailing() + "\n");
-      subjects.put(name, fields);
-    });
-    warnOf(
-        latest.entrySet().stream()
-            .filter(each -> !each.getValue().contract().parts().isEmpty())
-            .map(Map.Entry::getKey)
-            .toList(),
-        "The file does not have the metadata and rules of these subjects");
-    return subjects;
-  }
-
-  /** Leaves out the version that the file declares, because another registry numbers it anew. */
-  private static Map<String, Object> referenceItem(
-      SchemaText.Reference reference, Map<String, SubjectVersion> exported) {
-    Map<String, Object> item = new LinkedHashMap<>();
-    item.put("name", reference.name());
-    item.put("subject", reference.subject());
-    SubjectVersion target = exported.get(reference.subject());
-    if (target == null || target.version() != reference.version()) {
-      item.put("version", reference.version());
-    }
-    return item;
   }
 }

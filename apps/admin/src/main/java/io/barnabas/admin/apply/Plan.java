@@ -5,18 +5,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
-import io.barnabas.admin.apply.Draft.Step;
 import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.declared.Declaration;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
@@ -31,14 +35,22 @@ public final class Plan {
   /**
    * The choices of an operator that are not in the file.
    *
+   * @param isPreview whether the plan is only shown, and so needs neither write access nor secrets
+   * @param prunes whether the plan removes drift
    * @param replacedPasswords the existing users that get the password which the file names
    * @param throttleBytesPerSecond each broker's limit for new replicas; 0 for no limit
-   * @param progress receives the progress lines of moves
+   * @param progress receives a line every few seconds while a large plan is computed
+   * @param moveProgress receives the progress lines of moves
    */
   public record Options(
-      Set<String> replacedPasswords, long throttleBytesPerSecond, Consumer<String> progress) {
+      boolean isPreview,
+      boolean prunes,
+      Set<String> replacedPasswords,
+      long throttleBytesPerSecond,
+      Consumer<String> progress,
+      Consumer<String> moveProgress) {
     public static Options defaults(Consumer<String> progress) {
-      return new Options(Set.of(), 0, progress);
+      return new Options(false, false, Set.of(), 0, progress, progress);
     }
   }
 
@@ -59,16 +71,18 @@ public final class Plan {
    * @throws AdminException with a line for each part of the file that cannot be applied
    */
   public static Plan of(Admin admin, Reports reports, Declaration declaration, Options options) {
-    Draft draft = new Draft(admin, reports.patient(), declaration);
+    Draft draft = new Draft(admin, reports.patient(), declaration, options);
     String clusterId = Blocking.await(admin.describeCluster().clusterId());
-    if (!declaration.clusterId().orElse(clusterId).equals(clusterId)) {
-      draft.refuse(
-          declaration.place().childOrSelf("cluster"),
-          "The file is for another cluster. This one has the ID %s.".formatted(clusterId));
-      draft.throwIfRefused();
+    for (Declaration.ClusterId wanted : declaration.clusterIds()) {
+      if (!wanted.id().equals(clusterId)) {
+        draft.refuse(
+            wanted.place(),
+            "The file is for another cluster. This one has the ID %s.".formatted(clusterId));
+      }
     }
-    new TopicPlanner(draft, options).plan();
-    new UserPlanner(draft, options.replacedPasswords()).plan();
+    draft.throwIfRefused();
+    new TopicPlanner(draft).plan();
+    new UserPlanner(draft).plan();
     new QuotaPlanner(draft).plan();
     new SchemaPlanner(draft).plan();
     draft.throwIfRefused();
@@ -77,7 +91,7 @@ public final class Plan {
 
   /** The changes in the order in which they are made. */
   public List<Change> changes() {
-    return steps.stream().map(Step::change).toList();
+    return steps.stream().flatMap(step -> step.changes().stream()).toList();
   }
 
   /** The warnings that belong to no single change. */
@@ -85,8 +99,13 @@ public final class Plan {
     return draft.warnings();
   }
 
-  /** The names of the objects that the file owns but does not declare, by section. */
-  public Map<String, List<String>> undeclared() {
+  /** What stays different from the files after the changes. A plan that prunes has none. */
+  public List<Drift> drift() {
+    return draft.drift();
+  }
+
+  /** The names of the objects that stay although the files do not declare them, by section. */
+  public Map<Declaration.Section, List<String>> undeclared() {
     return draft.undeclared();
   }
 
@@ -96,17 +115,19 @@ public final class Plan {
 
   /**
    * A hash of the changes with their old and new values. It leaves out the counts of records, so
-   * that a preview stays valid while clients write.
+   * that a preview stays valid while clients write. It also leaves out what depends on the caller
+   * of a preview: the order of the changes, and the passwords that differ.
    */
   public String id() {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(clusterId.getBytes(UTF_8));
-      for (Step step : steps) {
-        String details = String.join("\0", step.change().details());
-        digest.update(
-            String.join("\0", "", step.change().title(), details, step.basis()).getBytes(UTF_8));
-      }
+      steps.stream()
+          .filter(step -> step.action() != Change.Action.REPLACE_PASSWORD)
+          .flatMap(step -> step.planned().stream())
+          .map(each -> String.join("\0", "", each.change().title(), each.identity()))
+          .sorted()
+          .forEach(text -> digest.update(text.getBytes(UTF_8)));
       return HexFormat.of().formatHex(digest.digest(), 0, ID_BYTES);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);
@@ -128,12 +149,13 @@ public final class Plan {
   }
 
   /**
-   * Makes the changes in order, and returns when the cluster matches the declaration.
+   * Makes the changes in order, and returns when the cluster shows them.
    *
    * @param onBegin is called before each change
-   * @throws AdminException if the plan loses data and may not, or at the first change that fails
+   * @return why the result could not be read back; empty if it was
+   * @throws AdminException if the plan loses data and may not, or at the first request that fails
    */
-  public void execute(boolean allowsDataLoss, Consumer<Change> onBegin) {
+  public Optional<String> execute(boolean allowsDataLoss, Consumer<Change> onBegin) {
     if (losesData() && !allowsDataLoss) {
       List<String> lines =
           changes().stream()
@@ -145,46 +167,77 @@ public final class Plan {
               + "\nNothing was changed. To lose this data, run 'barnabas apply' with"
               + " --allow-data-loss.");
     }
-    for (int done = 0; done < steps.size(); done++) {
-      Step step = steps.get(done);
-      onBegin.accept(step.change());
+    int done = 0;
+    for (Step step : steps) {
+      step.changes().forEach(onBegin);
+      execute(step, done);
+      done += step.planned().size();
+    }
+    return steps.isEmpty() ? Optional.empty() : awaitMatch();
+  }
+
+  private void execute(Step step, int doneBefore) {
+    List<Change> batch = step.changes();
+    IntConsumer outcomes;
+    try {
+      outcomes = step.request().get();
+    } catch (AdminException | KafkaException e) {
+      String others =
+          batch.size() == 1 ? "" : ", and %s more".formatted(Amounts.count(batch.size() - 1));
+      throw failure(batch.getFirst().title() + others, e, doneBefore);
+    }
+    Map<Change, RuntimeException> failures = new LinkedHashMap<>();
+    for (int i = 0; i < batch.size(); i++) {
       try {
-        step.action().run();
+        outcomes.accept(i);
       } catch (AdminException | KafkaException e) {
-        throw new AdminException(
-            "%s: %s\nOf %s, %s had been made before. Apply the file again to make the others."
-                .formatted(
-                    step.change().title(),
-                    ErrorMessages.of(e),
-                    Amounts.count(steps.size(), "change"),
-                    done),
-            e);
+        failures.put(batch.get(i), e);
       }
     }
-    if (!steps.isEmpty()) {
-      awaitMatch();
+    if (!failures.isEmpty()) {
+      var first = failures.entrySet().iterator().next();
+      int done = doneBefore + batch.size() - failures.size();
+      throw failure(first.getKey().title(), first.getValue(), done);
     }
   }
 
-  /** Compares again until nothing differs, because a broker's metadata may lag. */
-  private void awaitMatch() {
-    for (long waitedMs = 0; ; waitedMs += PAUSE_MS) {
-      String obstacle;
+  private AdminException failure(String title, RuntimeException cause, int done) {
+    return new AdminException(
+        "%s: %s\nOf %s, at least %s made. Apply the file again to make the others."
+            .formatted(
+                title,
+                ErrorMessages.of(cause),
+                Amounts.count(changes().size(), "change"),
+                Amounts.count(done) + (done == 1 ? " was" : " were")),
+        cause);
+  }
+
+  /**
+   * Compares again until nothing differs, because a broker's metadata may lag. The cluster has
+   * accepted all changes, so a comparison that cannot be made is no failure.
+   */
+  private Optional<String> awaitMatch() {
+    Options given = draft.options();
+    Options again = new Options(true, given.prunes(), Set.of(), 0, given.progress(), _ -> {});
+    long deadlineNanos = Times.nanos() + TimeUnit.MILLISECONDS.toNanos(Brokers.METADATA_LAG_MS);
+    while (true) {
+      // A comparison that began before the deadline may have read metadata that still lagged.
+      boolean isLast = Times.nanos() - deadlineNanos >= 0;
+      List<Change> left = List.of();
       try {
-        List<Change> left =
-            of(draft.admin(), draft.reports(), draft.declaration(), Options.defaults(_ -> {}))
-                .changes();
+        left = of(draft.admin(), draft.reports(), draft.declaration(), again).changes();
         if (left.isEmpty()) {
-          return;
+          return Optional.empty();
         }
-        obstacle = String.join("\n", left.getFirst().lines());
       } catch (AdminException | KafkaException e) {
-        obstacle = ErrorMessages.of(e).replace(Draft.UNCHANGED, "");
+        if (isLast) {
+          return Optional.of(ErrorMessages.of(e).lines().findFirst().orElse(""));
+        }
       }
-      if (waitedMs >= Brokers.METADATA_LAG_MS) {
+      if (isLast) {
         throw new AdminException(
             "All changes were made, but a second comparison does not confirm the result:\n"
-                + obstacle);
+                + String.join("\n", left.getFirst().lines()));
       }
       Blocking.sleep(PAUSE_MS);
     }

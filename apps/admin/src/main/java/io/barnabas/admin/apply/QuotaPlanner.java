@@ -2,20 +2,28 @@ package io.barnabas.admin.apply;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.apply.Change.Action;
+import io.barnabas.admin.apply.Step.Planned;
 import io.barnabas.admin.config.Quotas;
 import io.barnabas.admin.declared.Declaration;
 import io.barnabas.admin.declared.Declaration.Quota;
+import io.barnabas.admin.declared.Declaration.Section;
 import io.barnabas.admin.declared.Declaration.User;
+import io.barnabas.admin.declared.Names;
 import io.barnabas.admin.declared.Value;
+import io.barnabas.admin.units.SettingUnits;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -26,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans the changes that give each declared entity exactly its declared quotas. */
 final class QuotaPlanner {
+  private record Difference(Quota quota, List<Op> operations, List<String> details) {}
+
   private final Draft draft;
   private final Declaration declaration;
 
@@ -35,8 +45,13 @@ final class QuotaPlanner {
   }
 
   void plan() {
-    if (!declaration.quotas().isEmpty()) {
-      draft.check(declaration.quotas().getFirst().place(), this::planAll);
+    if (!declaration.quotas().isEmpty() || declaration.owns().hasAny(Section.USERS)) {
+      Value place =
+          declaration.quotas().stream()
+              .map(Quota::place)
+              .findFirst()
+              .orElse(declaration.placeOf("owns"));
+      draft.check(place, this::planAll);
     }
   }
 
@@ -44,23 +59,73 @@ final class QuotaPlanner {
     draft.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
     Map<ClientQuotaEntity, Map<String, Double>> live =
         Blocking.await(draft.admin().describeClientQuotas(ClientQuotaFilter.all()).entities());
-    List<Quota> wanted = new ArrayList<>(declaration.quotas());
-    // An absent user also loses the quotas that it has for single client IDs.
+    List<Difference> differences =
+        Stream.concat(declaration.quotas().stream(), findRemoved(live.keySet()).stream())
+            .map(quota -> compare(quota, live.getOrDefault(quota.entity(), Map.of())))
+            .filter(it -> !it.details().isEmpty())
+            .toList();
+    if (differences.isEmpty()) {
+      return;
+    }
+    List<String> unvalidated = draft.validateOnCluster(AclOperation.ALTER_CONFIGS);
+    if (unvalidated.isEmpty()) {
+      draft.batches().forEach("Validating quotas", differences, this::validate);
+    }
+    for (Action action : List.of(Action.SET_QUOTAS, Action.REMOVE_QUOTAS)) {
+      draft.addAll(
+          differences.stream()
+              .filter(it -> it.quota().limits().isEmpty() == (action == Action.REMOVE_QUOTAS))
+              .map(it -> {
+                String name = Quotas.text(it.quota().entity());
+                return Planned.of(Change.of(action, name, it.details(), unvalidated), "", it);
+              })
+              .toList(),
+          _ -> 1,
+          batch -> send(batch, false));
+    }
+  }
+
+  /** Returns the undeclared entities that lose their quotas: those of absent users, and drift. */
+  private List<Quota> findRemoved(Set<ClientQuotaEntity> live) {
     Map<String, Value> absent = new HashMap<>();
     declaration.users().stream()
         .filter(User::isAbsent)
-        .forEach(user -> user.userName().ifPresent(name -> absent.put(name, user.place())));
-    for (var entity : live.keySet().stream().sorted(Comparator.comparing(Quotas::text)).toList()) {
-      Value place = absent.get(entity.entries().get(ClientQuotaEntity.USER));
-      if (place != null && entity.entries().size() > 1) {
-        wanted.add(new Quota(place, entity, Map.of()));
+        .forEach(user -> absent.put(user.name(), user.place()));
+    Set<ClientQuotaEntity> undeclared = new HashSet<>(live);
+    declaration.quotas().forEach(quota -> undeclared.remove(quota.entity()));
+    List<Quota> removed = new ArrayList<>();
+    for (var entity : undeclared.stream().sorted(Comparator.comparing(Quotas::text)).toList()) {
+      Optional<String> user = Names.userOf(entity);
+      Optional<Value> place = user.map(absent::get);
+      String name = Quotas.text(entity);
+      String sentence = "The quotas of %s are not in the file.".formatted(name);
+      if (place.isPresent()
+          || (user.filter(it -> declaration.owns().has(Section.USERS, it)).isPresent()
+              && draft.prunes(Drift.Kind.QUOTA, name, sentence))) {
+        removed.add(new Quota(place.orElseGet(() -> draft.placeOfPruned(name)), entity, Map.of()));
       }
     }
-    for (Quota quota : wanted) {
-      draft.check(
-          message -> placeOf(quota, message),
-          () -> plan(quota, live.getOrDefault(quota.entity(), Map.of())));
+    return removed;
+  }
+
+  private void validate(List<Difference> batch) {
+    Consumer<Difference> outcomes = send(batch, true);
+    for (Difference each : batch) {
+      draft.check(message -> placeOf(each.quota(), message), () -> outcomes.accept(each));
     }
+  }
+
+  private Consumer<Difference> send(List<Difference> batch, boolean isTrial) {
+    var results =
+        draft
+            .admin()
+            .alterClientQuotas(
+                batch.stream()
+                    .map(it -> new ClientQuotaAlteration(it.quota().entity(), it.operations()))
+                    .toList(),
+                new AlterClientQuotasOptions().validateOnly(isTrial))
+            .values();
+    return each -> Blocking.await(results, each.quota().entity());
   }
 
   private static Value placeOf(Quota quota, String message) {
@@ -71,7 +136,7 @@ final class QuotaPlanner {
         .orElse(quota.place());
   }
 
-  private void plan(Quota quota, Map<String, Double> live) {
+  private static Difference compare(Quota quota, Map<String, Double> live) {
     Set<String> names = new TreeSet<>(live.keySet());
     names.addAll(quota.limits().keySet());
     List<Op> operations = new ArrayList<>();
@@ -80,22 +145,16 @@ final class QuotaPlanner {
       Double after = quota.limits().get(name);
       if (!Objects.equals(live.get(name), after)) {
         operations.add(new Op(name, after));
-        details.add(Change.difference(name, format(live.get(name)), format(after)));
+        details.add(Change.difference(name, format(name, live.get(name)), format(name, after)));
       }
     }
-    if (operations.isEmpty()) {
-      return;
-    }
-    ClientQuotaAlteration alteration = new ClientQuotaAlteration(quota.entity(), operations);
-    AlterClientQuotasOptions trial = new AlterClientQuotasOptions().validateOnly(true);
-    Blocking.await(draft.admin().alterClientQuotas(List.of(alteration), trial).all());
-    Action action = quota.limits().isEmpty() ? Action.REMOVE_QUOTAS : Action.SET_QUOTAS;
-    draft.add(
-        Change.of(action, Quotas.text(quota.entity()), details),
-        () -> Quotas.alter(draft.admin(), alteration));
+    return new Difference(quota, operations, details);
   }
 
-  private static String format(@Nullable Double limit) {
-    return limit == null ? "none" : BigDecimal.valueOf(limit).stripTrailingZeros().toPlainString();
+  private static String format(String name, @Nullable Double limit) {
+    return limit == null
+        ? "none"
+        : SettingUnits.describe(
+            name, BigDecimal.valueOf(limit).stripTrailingZeros().toPlainString());
   }
 }

@@ -3,80 +3,82 @@ package io.barnabas.admin.apply;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.apply.Change.Action;
+import io.barnabas.admin.apply.Step.Planned;
 import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.balance.ReplicationChange;
-import io.barnabas.admin.changes.SettingWarnings;
-import io.barnabas.admin.changes.SettingsChange;
-import io.barnabas.admin.changes.TopicDeletion;
-import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.declared.Declaration.Section;
 import io.barnabas.admin.declared.Declaration.Topic;
 import io.barnabas.admin.declared.Names;
 import io.barnabas.admin.declared.Value;
-import io.barnabas.admin.security.AllowedOperations;
 import io.barnabas.admin.topics.Topics;
-import io.barnabas.admin.units.Amounts;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
-import org.jspecify.annotations.Nullable;
 
-/** Plans the changes of topics: their existence, partitions, replicas and settings. */
+/** Compares the topics with the cluster, and plans the changes of their partitions and replicas. */
 final class TopicPlanner {
+  /** An existing topic that gets another number of partitions or replicas. */
+  private record Resized(Topic topic, TopicDescription live, int count) {
+    int addedPartitions() {
+      return count - live.partitions().size();
+    }
+  }
+
   private final Draft draft;
   private final Admin admin;
-  private final MoveExecutor mover;
+  private final TopicSettingChanges settings;
+  private final List<Topic> created = new ArrayList<>();
+  private final List<Topic> deleted = new ArrayList<>();
+  private final List<Resized> grown = new ArrayList<>();
+  private final List<Resized> moved = new ArrayList<>();
 
-  /** The new topics by their names with _ for each dot, under which the cluster has only one. */
-  private final Map<String, String> created = new HashMap<>();
-
-  TopicPlanner(Draft draft, Plan.Options options) {
+  TopicPlanner(Draft draft) {
     this.draft = draft;
     admin = draft.admin();
-    mover =
-        new MoveExecutor(
-            admin,
-            draft.reports(),
-            options.throttleBytesPerSecond(),
-            MoveExecutor.AT_ONCE,
-            options.progress());
+    settings = new TopicSettingChanges(draft);
   }
 
   void plan() {
-    if (!draft.declaration().owned().containsKey(Section.TOPICS)) {
+    if (!draft.declaration().has(Section.TOPICS)) {
       return;
     }
     List<Topic> topics = draft.declaration().topics();
     List<String> names = topics.stream().map(Topic::name).toList();
-    LiveTopics live = new LiveTopics(admin, names);
-    for (Topic topic : topics) {
-      draft.check(message -> placeOf(topic, message), () -> plan(topic, live));
+    LiveTopics live = new LiveTopics(admin, names, draft.batches());
+    topics.forEach(topic -> draft.check(topic.place(), () -> compare(topic, live)));
+    List<String> existing =
+        Topics.names(admin, false).stream().filter(it -> !Names.isInternalTopic(it)).toList();
+    for (String name : draft.findUndeclared(Section.TOPICS, existing, Set.copyOf(names))) {
+      if (draft.prunes(
+          Drift.Kind.TOPIC, name, "The topic %s is not in the file.".formatted(name))) {
+        Value place = draft.placeOfPruned(name);
+        deleted.add(new Topic(place, name, true, Optional.empty(), Optional.empty(), Map.of()));
+      }
     }
-    draft.reportUndeclared(
-        Section.TOPICS,
-        Topics.names(admin, false).stream().filter(it -> !Names.isInternalTopic(it)).toList(),
-        Set.copyOf(names));
+    new TopicCreations(draft).plan(created);
+    planPartitions();
+    settings.plan();
+    new TopicDeletions(draft).plan(deleted);
+    if (!moved.isEmpty()) {
+      draft.check(placeOfReplicas(moved.getFirst()), () -> planReplicas(live));
+    }
   }
 
   /** Finds the key that a refusal of the cluster is about, or else returns the topic's place. */
-  private static Value placeOf(Topic topic, String message) {
+  static Value placeOf(Topic topic, String message) {
     return topic.settings().keySet().stream()
         .filter(message::contains)
         .max(Comparator.comparingInt(String::length))
@@ -87,165 +89,138 @@ final class TopicPlanner {
                 : topic.place());
   }
 
-  private void plan(Topic topic, LiveTopics live) {
+  private static Value placeOfReplicas(Resized resized) {
+    return resized.topic().place().childOrSelf("replicas");
+  }
+
+  private void compare(Topic topic, LiveTopics live) {
     Optional<TopicDescription> found = live.find(topic.name());
     if (topic.isAbsent()) {
-      found.ifPresent(_ -> planDeletion(topic.name()));
+      found.ifPresent(_ -> deleted.add(topic));
     } else if (found.isEmpty()) {
-      planCreation(topic);
+      created.add(topic);
     } else {
-      Value place = topic.place();
-      draft.check(place.childOrSelf("partitions"), () -> planPartitions(topic, found.get()));
-      draft.check(place.childOrSelf("replicas"), () -> planReplicas(topic, found.get(), live));
-      planSettings(topic, live.ownSettings(topic.name()));
+      TopicDescription described = found.get();
+      settings.compare(topic, described, live.ownSettings(topic.name()));
+      topic
+          .replicas()
+          .filter(count -> !live.replicaCounts(described).equals(Set.of(count)))
+          .ifPresent(count -> moved.add(new Resized(topic, described, count)));
+      int before = described.partitions().size();
+      int after = topic.partitions().orElse(before);
+      if (after > before) {
+        grown.add(new Resized(topic, described, after));
+      } else if (after < before) {
+        draft.refuse(
+            topic.place().childOrSelf("partitions"),
+            "The topic has %s partitions, and cannot get fewer. Write %s, or use a new topic."
+                .formatted(before, before));
+      }
     }
   }
 
-  private void planCreation(Topic topic) {
-    String name = topic.name();
-    String similar = created.putIfAbsent(name.replace('.', '_'), name);
-    if (similar != null) {
-      throw new AdminException(
-          "This name collides with %s, because . and _ count as the same.".formatted(similar));
-    }
-    Optional<Short> factor = topic.replicas().map(Integer::shortValue);
-    Map<String, String> settings = ResourceSettings.convertUnits(topic.settings());
-    CreateTopicsResult trial =
-        admin.createTopics(
-            List.of(new NewTopic(name, topic.partitions(), factor).configs(settings)),
-            new CreateTopicsOptions().validateOnly(true));
-    int replicas = Blocking.await(trial.replicationFactor(name));
-    List<String> details = new ArrayList<>();
-    details.add("partitions: " + Blocking.await(trial.numPartitions(name)));
-    details.add("replicas: " + replicas);
-    settings.forEach((key, value) -> details.add(key + ": " + value));
-    List<String> warnings = SettingWarnings.of(topic.settings(), replicas);
-    draft.add(
-        new Change(Action.CREATE_TOPIC, name, details, warnings, List.of()),
-        () ->
-            Topics.create(admin, List.of(name), topic.partitions(), factor, settings).await(name));
+  private void planPartitions() {
+    List<Planned<Resized>> planned = new ArrayList<>();
+    Consumer<List<Resized>> validation =
+        batch -> {
+          var trials = addPartitions(batch, true);
+          for (Resized each : batch) {
+            Value place = each.topic().place().childOrSelf("partitions");
+            draft.check(place, () -> planned.add(planGrowth(each, trials)));
+          }
+        };
+    draft.batches().forEach("Validating partitions", grown, Resized::addedPartitions, validation);
+    draft.addAll(
+        planned,
+        Resized::addedPartitions,
+        batch -> {
+          LiveTopics.requireSame(admin, batch.stream().map(Resized::live).toList());
+          var results = addPartitions(batch, false);
+          return each -> Blocking.await(results, each.topic().name());
+        });
   }
 
-  private void planPartitions(Topic topic, TopicDescription live) {
-    String name = topic.name();
-    int before = live.partitions().size();
-    int after = topic.partitions().orElse(before);
-    if (after < before) {
-      throw new AdminException(
-          "The topic has %s partitions, and cannot get fewer. Write %s, or use a new topic."
-              .formatted(before, before));
-    } else if (after == before) {
-      return;
-    }
-    Blocking.await(
-        admin
-            .createPartitions(
-                Map.of(name, NewPartitions.increaseTo(after)),
-                new CreatePartitionsOptions().validateOnly(true))
-            .all());
-    draft.add(
+  private Planned<Resized> planGrowth(Resized growth, Map<String, KafkaFuture<Void>> trials) {
+    String name = growth.topic().name();
+    Change change =
         new Change(
             Action.ADD_PARTITIONS,
             name,
-            List.of(Change.difference("partitions", before, after)),
+            List.of(
+                Change.difference("partitions", growth.live().partitions().size(), growth.count())),
             List.of("Records with keys may then go to other partitions than before."),
-            List.of()),
-        live.topicId(),
-        () -> {
-          Topics.requireSame(Topics.describe(admin, name), live.topicId());
-          Topics.addPartitions(admin, name, after);
+            List.of(),
+            draft.validate(AclOperation.ALTER, () -> Blocking.await(trials, name)));
+    return Planned.of(change, growth.live().topicId(), growth);
+  }
+
+  private Map<String, KafkaFuture<Void>> addPartitions(List<Resized> batch, boolean isTrial) {
+    Map<String, NewPartitions> totals = new LinkedHashMap<>();
+    batch.forEach(each -> totals.put(each.topic().name(), NewPartitions.increaseTo(each.count())));
+    return admin
+        .createPartitions(totals, new CreatePartitionsOptions().validateOnly(isTrial))
+        .values();
+  }
+
+  /** All topics move in one step, because each plan of moves reads the whole cluster. */
+  private void planReplicas(LiveTopics live) {
+    Plan.Options options = draft.options();
+    MoveExecutor mover =
+        new MoveExecutor(
+            admin,
+            draft.reports(),
+            options.throttleBytesPerSecond(),
+            MoveExecutor.AT_ONCE,
+            options.moveProgress());
+    draft.requireOnCluster(AclOperation.DESCRIBE);
+    List<String> unvalidated = draft.validateOnCluster(AclOperation.ALTER);
+    validateMoves(ReplicationChange.validator(mover), moved);
+    draft.addAsOne(
+        moved.stream().map(each -> planMove(each, live, unvalidated)).toList(),
+        all -> {
+          LiveTopics.requireSame(admin, all.stream().map(Resized::live).toList());
+          ReplicationChange.runAll(mover, countsOf(all));
+          return _ -> {};
         });
   }
 
-  private void planReplicas(Topic topic, TopicDescription described, LiveTopics live) {
-    SortedSet<Integer> before = live.replicaCounts(described);
-    if (topic.replicas().isEmpty() || before.equals(Set.of(topic.replicas().get()))) {
-      return;
+  /** Halves a refused list until it has found the topics that cause the refusal. */
+  private void validateMoves(Consumer<Map<String, Integer>> validator, List<Resized> some) {
+    try {
+      validator.accept(countsOf(some));
+    } catch (AdminException e) {
+      if (some.size() == 1) {
+        draft.refuse(placeOfReplicas(some.getFirst()), String.valueOf(e.getMessage()));
+      } else {
+        validateMoves(validator, some.subList(0, some.size() / 2));
+        validateMoves(validator, some.subList(some.size() / 2, some.size()));
+      }
     }
-    String name = topic.name();
-    int after = topic.replicas().get();
-    ReplicationChange.validator(mover).accept(Map.of(name, after));
+  }
+
+  private static Map<String, Integer> countsOf(List<Resized> some) {
+    return some.stream().collect(Collectors.toMap(it -> it.topic().name(), Resized::count));
+  }
+
+  private Planned<Resized> planMove(Resized move, LiveTopics live, List<String> unvalidated) {
+    String name = move.topic().name();
+    SortedSet<Integer> before = live.replicaCounts(move.live());
+    String counts = before.stream().map(String::valueOf).collect(Collectors.joining(" or "));
     String minIsr = "min.insync.replicas";
     // A changed minimum gets its warning with the settings.
     boolean keepsMinIsr =
-        isSameValue(topic.settings().get(minIsr), live.ownSettings(name).get(minIsr));
-    String counts = before.stream().map(String::valueOf).collect(Collectors.joining(" or "));
-    draft.add(
+        TopicSettingChanges.isSameValue(
+            move.topic().settings().get(minIsr), live.ownSettings(name).get(minIsr));
+    Change change =
         new Change(
             Action.CHANGE_REPLICAS,
             name,
-            List.of(Change.difference("replicas", counts, after)),
-            ReplicationChange.minIsrWarning(admin, name, after).filter(_ -> keepsMinIsr).stream()
-                .toList(),
-            List.of()),
-        described.topicId(),
-        () -> {
-          Topics.requireSame(Topics.describe(admin, name), described.topicId());
-          ReplicationChange.run(mover, name, after);
-        });
-  }
-
-  private void planSettings(Topic topic, Map<String, String> own) {
-    Map<String, String> set = new TreeMap<>(topic.settings());
-    Map<String, String> converted = ResourceSettings.convertUnits(topic.settings());
-    set.keySet().removeIf(key -> isSameValue(converted.get(key), own.get(key)));
-    List<String> unset = own.keySet().stream().filter(key -> !converted.containsKey(key)).toList();
-    if (set.isEmpty() && unset.isEmpty()) {
-      return;
-    }
-    SettingsChange change = SettingsChange.plan(admin, draft.reports(), topic.name(), set, unset);
-    List<String> details =
-        change.changes().stream()
-            .map(each ->
-                Change.difference(
-                    each.setting(),
-                    each.before() + (own.containsKey(each.setting()) ? "" : " (default)"),
-                    each.after() + (each.isUnset() ? " (default)" : "")))
-            .toList();
-    draft.add(
-        new Change(
-            Action.CHANGE_SETTINGS, topic.name(), details, change.warnings(), change.losses()),
-        change.id(),
-        () -> SettingsChange.confirm(admin, topic.name(), change.id(), change.changes()));
-  }
-
-  /** Whether two texts are spellings of one value, as 0.50 and 0.5 are. Null stands for unset. */
-  private static boolean isSameValue(@Nullable String one, @Nullable String other) {
-    return Optional.ofNullable(one)
-        .map(TopicPlanner::normalized)
-        .equals(Optional.ofNullable(other).map(TopicPlanner::normalized));
-  }
-
-  private static String normalized(String value) {
-    String text = value.strip();
-    if (text.matches("(?i)true|false")) {
-      return text.toLowerCase(Locale.ROOT);
-    }
-    return text.matches("[+-]?([0-9]{1,30}\\.?|[0-9]{0,30}\\.[0-9]{1,30})([eE][+-]?[0-9]{1,3})?")
-        ? new BigDecimal(text).stripTrailingZeros().toString()
-        : text.replaceAll(" ?, ?", ",");
-  }
-
-  private void planDeletion(String name) {
-    if (!AllowedOperations.onTopic(admin, name).operations().contains(AclOperation.DELETE)) {
-      throw new AdminException("To delete this topic, you need the operation delete on it.");
-    }
-    TopicDeletion deletion = TopicDeletion.plan(admin, draft.reports(), name);
-    String loss =
-        deletion.unknownPartitions() > 0
-            ? "All records are deleted. Partitions without a leader have an unknown number."
-            : "All records are deleted: now up to %s.".formatted(Amounts.count(deletion.offsets()));
-    List<String> warnings =
-        deletion.groups().isEmpty()
-            ? List.of()
-            : List.of(
-                "It is read by %s: %s."
-                    .formatted(
-                        Amounts.count(deletion.groupCount(), "group"),
-                        Amounts.abbreviatedList(deletion.groups())));
-    draft.add(
-        new Change(Action.DELETE_TOPIC, name, List.of(), warnings, List.of(loss)),
-        deletion.id(),
-        () -> TopicDeletion.confirm(admin, name, deletion.id()));
+            List.of(Change.difference("replicas", counts, move.count())),
+            keepsMinIsr
+                ? ReplicationChange.minIsrWarning(admin, name, move.count()).stream().toList()
+                : List.of(),
+            List.of(),
+            unvalidated);
+    return Planned.of(change, move.live().topicId(), move);
   }
 }

@@ -1,19 +1,24 @@
 package io.barnabas.admin.apply;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.apply.Change.Action;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.declared.Declaration.Section;
 import io.barnabas.admin.declared.Declaration.User;
 import io.barnabas.admin.declared.Names;
-import io.barnabas.admin.security.Acls;
+import io.barnabas.admin.declared.Value;
 import io.barnabas.admin.security.ProtectedUsers;
 import io.barnabas.admin.security.Tokens;
 import io.barnabas.admin.security.Users;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -33,66 +38,65 @@ final class UserPlanner {
   private final Map<String, List<String>> mechanismsByUser = new HashMap<>();
   private @Nullable ProtectedUsers protectedUsers;
 
-  UserPlanner(Draft draft, Set<String> replacedPasswords) {
+  UserPlanner(Draft draft) {
     this.draft = draft;
     admin = draft.admin();
     users = draft.declaration().users();
-    replaced = replacedPasswords;
+    replaced = new TreeSet<>(draft.options().replacedPasswords());
   }
 
   void plan() {
+    Value place = draft.declaration().placeOf("users");
     Set<String> unknown = new TreeSet<>(replaced);
-    users.stream()
-        .filter(user -> user.password().isPresent())
-        .forEach(user -> user.userName().ifPresent(unknown::remove));
+    withPassword().forEach(user -> unknown.remove(nameOf(user)));
     for (String name : unknown) {
       draft.refuse(
-          draft.declaration().place().childOrSelf("users").childOrSelf(name),
+          place.childOrSelf(name),
           "The file names no password that could replace that of %s.".formatted(name));
     }
-    if (draft.declaration().owned().containsKey(Section.USERS)) {
-      draft.check(draft.declaration().place().childOrSelf("users"), this::planAll);
-    }
+    draft.check(
+        place,
+        () -> {
+          Collection<AclBinding> acls = new AclPlanner(draft).plan();
+          if (draft.declaration().has(Section.USERS)) {
+            Users.list(admin).forEach(user -> mechanismsByUser.put(user.user(), user.mechanisms()));
+            planPasswords();
+            planDeletions(acls);
+          }
+        });
   }
 
-  private void planAll() {
-    draft.requireOnCluster(AclOperation.DESCRIBE);
-    Users.list(admin).forEach(user -> mechanismsByUser.put(user.user(), user.mechanisms()));
-    Collection<AclBinding> acls = Acls.allIfListed(admin, this::planWithoutAcls);
-    for (User user : users) {
-      user.userName()
-          .ifPresent(
-              name -> draft.check(user.place().childOrSelf("password"), () -> plan(user, name)));
-    }
-    new AclPlanner(draft, acls).plan();
-    draft.reportUndeclared(
-        Section.USERS,
-        Stream.concat(
-                mechanismsByUser.keySet().stream().map(Names::principalOfUser),
-                acls.stream().map(acl -> acl.entry().principal()))
-            .map(Names::ofPrincipal)
-            .toList(),
-        users.stream().map(User::name).collect(Collectors.toSet()));
+  private Stream<User> withPassword() {
+    return users.stream().filter(user -> user.password().isPresent());
   }
 
-  private void planWithoutAcls(String cause) {
-    if (users.stream().anyMatch(user -> !user.acls().isEmpty())) {
-      throw new AdminException("Take the ACLs out of the file. " + cause);
-    }
-    draft.warn("ACLs are not compared. " + cause);
+  private static String nameOf(User user) {
+    return user.userName().orElseThrow();
   }
 
-  private void plan(User user, String name) {
-    if (user.isAbsent()) {
-      planDeletion(name);
-    } else if (user.password().isPresent()) {
-      planPassword(user, name);
+  private void planPasswords() {
+    List<User> comparable =
+        withPassword()
+            .filter(
+                it -> mechanismsByUser.containsKey(nameOf(it)) && !replaced.contains(nameOf(it)))
+            .toList();
+    Set<String> differing = PasswordComparison.findDiffering(draft, comparable);
+    for (User user : withPassword().toList()) {
+      String name = nameOf(user);
+      String sentence =
+          "The password of %s is not the one that the file names."
+              .formatted(VisibleText.show(name));
+      if (differing.contains(name) && draft.prunes(Drift.Kind.PASSWORD, name, sentence)) {
+        replaced.add(name);
+      }
+      draft.check(user.place().childOrSelf("password"), () -> planPassword(user, name));
     }
   }
 
   /**
-   * A stored password cannot be read, so it is replaced only on request. Each mechanism is set
-   * separately, so those that an interrupted application has left out are added.
+   * Replacing a password locks out the clients that have the old one, so it is done only on
+   * request. Each mechanism is set separately, so those that an interrupted application left out
+   * are added.
    */
   private void planPassword(User user, String name) {
     List<String> present = mechanismsByUser.getOrDefault(name, List.of());
@@ -104,36 +108,77 @@ final class UserPlanner {
     if (mechanisms.isEmpty()) {
       return;
     }
-    draft.requireOnCluster(AclOperation.ALTER);
+    List<String> unvalidated = new ArrayList<>(draft.validateOnCluster(AclOperation.ALTER));
     if (replaces) {
       protectedUsers().passwordRisk(name).ifPresent(risk -> refuse(risk, "create"));
     }
-    String password = user.password().orElseThrow().get();
-    if (password.isEmpty()) {
-      throw new AdminException("The password must not be empty.");
-    }
+    Optional<String> password =
+        unvalidated.isEmpty() ? readPassword(user, unvalidated) : Optional.empty();
     List<String> names = mechanisms.stream().map(ScramMechanism::mechanismName).toList();
     draft.add(
         new Change(
             replaces ? Action.REPLACE_PASSWORD : Action.SET_PASSWORD,
             name,
             List.of("mechanisms: " + String.join(", ", names)),
-            password.equals(password.strip())
-                ? List.of()
-                : List.of("The password begins or ends with a blank, which is part of it."),
-            List.of()),
-        () -> Users.setPassword(admin, name, password, mechanisms));
+            password.filter(it -> !it.equals(it.strip())).isPresent()
+                ? List.of("The password begins or ends with a blank, which is part of it.")
+                : List.of(),
+            List.of(),
+            unvalidated),
+        "",
+        () -> Users.setPassword(admin, name, password.orElseThrow(), mechanisms));
   }
 
-  private void planDeletion(String name) {
+  /** Returns empty in a preview without the secret, and adds the reason to the list. */
+  private Optional<String> readPassword(User user, List<String> unvalidated) {
+    String reason;
+    try {
+      String password = user.password().orElseThrow().get();
+      if (!password.isEmpty()) {
+        return Optional.of(password);
+      }
+      reason = "The password must not be empty.";
+    } catch (AdminException e) {
+      reason = ErrorMessages.of(e);
+    }
+    unvalidated.addAll(draft.unvalidated(reason));
+    return Optional.empty();
+  }
+
+  private void planDeletions(Collection<AclBinding> acls) {
+    Map<String, Value> absent = new LinkedHashMap<>();
+    users.stream()
+        .filter(User::isAbsent)
+        .forEach(user -> user.userName().ifPresent(name -> absent.put(name, user.place())));
+    Map<String, String> usersByKey =
+        mechanismsByUser.keySet().stream().collect(Collectors.toMap(Names::ofUser, name -> name));
+    List<String> existing =
+        Stream.concat(usersByKey.keySet().stream(), acls.stream().map(AclPlanner::nameOf)).toList();
+    Set<String> declared = users.stream().map(User::name).collect(Collectors.toSet());
+    for (String key : draft.findUndeclared(Section.USERS, existing, declared)) {
+      String name = usersByKey.get(key);
+      String sentence = "The user %s is not in the file.".formatted(VisibleText.show(key));
+      if (name != null && draft.prunes(Drift.Kind.USER, name, sentence)) {
+        absent.put(name, draft.placeOfPruned(key));
+      }
+    }
+    absent.forEach((name, place) -> draft.check(place, () -> planDeletion(name, absent.keySet())));
+  }
+
+  private void planDeletion(String name, Set<String> allDeleted) {
     if (!mechanismsByUser.containsKey(name) && !Tokens.existFor(admin, name)) {
       return;
     }
-    draft.requireOnCluster(AclOperation.ALTER);
-    List<String> absent =
-        users.stream().filter(User::isAbsent).flatMap(it -> it.userName().stream()).toList();
-    protectedUsers().deletionRisk(name, absent).ifPresent(risk -> refuse(risk, "delete --force"));
-    draft.add(Change.of(Action.DELETE_USER, name, List.of()), () -> Users.delete(admin, name));
+    List<String> unvalidated = draft.validateOnCluster(AclOperation.ALTER);
+    if (!protectedUsers().roles().getOrDefault(name, Set.of()).isEmpty()) {
+      protectedUsers()
+          .deletionRisk(name, List.copyOf(allDeleted))
+          .ifPresent(risk -> refuse(risk, "delete --force"));
+    }
+    draft.add(
+        Change.of(Action.DELETE_USER, name, List.of(), unvalidated),
+        "",
+        () -> Users.delete(admin, name));
   }
 
   private static void refuse(String risk, String command) {

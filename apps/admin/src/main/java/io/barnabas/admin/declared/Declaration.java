@@ -6,25 +6,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Supplier;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * What a file says that a cluster should have. Each part keeps its place in the file, for errors
- * that only the cluster can find.
+ * What one or more files say that a cluster should have. Each part keeps its place in its file, for
+ * errors that only the cluster can find.
  *
- * @param clusterId the only cluster to which the file may be applied
- * @param owned for each section that the file has or owns, the prefixes of the names that it may
- *     change
+ * @param clusterIds name the only cluster to which the files may be applied
+ * @param owns the part of the cluster in which anything undeclared is drift
+ * @param unlimited the sections of the files that nothing limits to prefixes
+ * @param users without those that only get ACLs from a file that does not own them
  * @param quotas those of the users, and those of the section quotas
  */
 public record Declaration(
-    Value place,
-    Optional<String> clusterId,
-    Map<Section, List<String>> owned,
+    List<Value> files,
+    List<ClusterId> clusterIds,
+    Ownership owns,
+    Set<Section> unlimited,
     List<Topic> topics,
     List<User> users,
+    Grants grants,
     List<Quota> quotas,
     List<Subject> subjects) {
 
@@ -41,6 +45,8 @@ public record Declaration(
     }
   }
 
+  public record ClusterId(Value place, String id) {}
+
   /**
    * A topic. An empty number stands for the cluster's default, or for what the topic has.
    *
@@ -55,16 +61,12 @@ public record Declaration(
       Map<String, String> settings) {}
 
   /**
-   * A principal with all of its ACLs.
+   * A principal.
    *
-   * @param password reads the password, which is done only if it must be set
+   * @param password reads the password, which is done only to set it or to compare it
    */
   public record User(
-      Value place,
-      String principal,
-      boolean isAbsent,
-      Optional<Supplier<String>> password,
-      Map<AclBinding, Value> acls) {
+      Value place, String principal, boolean isAbsent, Optional<Supplier<String>> password) {
 
     /** The name for SCRAM and quotas. Principals of other types than User have none. */
     public Optional<String> userName() {
@@ -79,15 +81,21 @@ public record Declaration(
   /** All quotas of one entity, by name. */
   public record Quota(Value place, ClientQuotaEntity entity, Map<String, Double> limits) {}
 
-  /** A subject of the schema registry. What is empty stays as the registry has it. */
+  /**
+   * A subject of the schema registry. What is empty stays as the registry has it.
+   *
+   * @param earlier versions before the schema, by the numbers that the file's references use
+   */
   public record Subject(
       Value place,
       String name,
       boolean isAbsent,
       Optional<String> compatibility,
-      Optional<String> schema,
-      Optional<SchemaType> type,
-      List<Reference> references) {}
+      Optional<Text> text,
+      SortedMap<Integer, Text> earlier) {}
+
+  /** One version of a subject. */
+  public record Text(String schema, Optional<SchemaType> type, List<Reference> references) {}
 
   /**
    * A reference to another subject.
@@ -103,11 +111,16 @@ public record Declaration(
    * @throws AdminException with the line and the key of the first mistake
    */
   public static Declaration parse(String source, byte[] yaml, Inputs inputs) {
-    return new DeclarationParser(YamlReader.read(source, yaml), inputs).parse();
+    return new FileSet(List.of()).add(source, yaml, inputs).combine();
   }
 
-  /** Whether the file is responsible for the object with this name. */
-  public boolean owns(Section section, String name) {
-    return owned.getOrDefault(section, List.of()).stream().anyMatch(name::startsWith);
+  /** Whether the objects of a section are compared with the cluster. */
+  public boolean has(Section section) {
+    return unlimited.contains(section) || owns.hasAny(section);
+  }
+
+  /** The place of a key in the first file that has it, or else the beginning of the first file. */
+  public Value placeOf(String key) {
+    return files.stream().flatMap(it -> it.get(key).stream()).findFirst().orElse(files.getFirst());
   }
 }

@@ -1,24 +1,30 @@
 package io.barnabas.admin.declared;
 
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.config.Quotas;
+import io.barnabas.admin.declared.Declaration.ClusterId;
 import io.barnabas.admin.declared.Declaration.Quota;
 import io.barnabas.admin.declared.Declaration.Reference;
 import io.barnabas.admin.declared.Declaration.Section;
 import io.barnabas.admin.declared.Declaration.Subject;
+import io.barnabas.admin.declared.Declaration.Text;
 import io.barnabas.admin.declared.Declaration.Topic;
 import io.barnabas.admin.declared.Declaration.User;
 import io.barnabas.admin.schemas.SchemaText;
 import io.barnabas.admin.security.Acl;
+import io.barnabas.admin.security.Principals;
+import io.barnabas.admin.units.SettingUnits;
 import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.metadata.security.HostPatterns;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -45,14 +51,22 @@ final class DeclarationParser {
 
   private final Value root;
   private final Inputs inputs;
-  private final Map<Section, List<String>> owned = new EnumMap<>(Section.class);
+  private final Optional<Ownership> limit;
   private final Map<String, Value> principals = new HashMap<>();
   private final Map<ClientQuotaEntity, Quota> quotas = new LinkedHashMap<>();
+  private final Grants grants = new Grants();
+  private Ownership scope = Ownership.EVERYTHING;
   private long schemaCharacters;
 
-  DeclarationParser(Value root, Inputs inputs) {
+  /**
+   * Prepares to parse a file.
+   *
+   * @param limit the most that the file may own, and what it owns without the key owns
+   */
+  DeclarationParser(Value root, Inputs inputs, Optional<Ownership> limit) {
     this.root = root;
     this.inputs = inputs;
+    this.limit = limit;
   }
 
   Declaration parse() {
@@ -61,32 +75,38 @@ final class DeclarationParser {
       throw version.get().error("This release reads only version 1.");
     }
     root.allowKeys(List.of("version", "cluster", "owns", "topics", "users", "quotas", "schemas"));
-    parseOwned();
+    Optional<Ownership> owns = root.get("owns").map(this::parseOwnership).or(() -> limit);
+    scope = owns.orElse(Ownership.EVERYTHING);
     List<Topic> topics = parseSection(Section.TOPICS, this::parseTopic);
-    List<User> users = parseSection(Section.USERS, this::parseUser);
-    root.itemsOf("quotas").forEach(this::parseQuota);
+    List<User> users =
+        parseSection(Section.USERS, this::parseUser).stream().flatMap(Optional::stream).toList();
+    root.itemsOf("quotas").forEach(item -> parseQuota(item, owns.isPresent()));
+    List<Subject> subjects = parseSection(Section.SCHEMAS, this::parseSubject);
+    if (topics.isEmpty() && principals.isEmpty() && quotas.isEmpty() && subjects.isEmpty()) {
+      throw root.error(
+          "The file declares no topic, user, quota or schema. Check that it was written in full.");
+    }
     return new Declaration(
-        root,
-        root.get("cluster").map(Value::nonEmptyText),
-        owned,
+        List.of(root),
+        root.get("cluster").map(it -> new ClusterId(it, it.nonEmptyText())).stream().toList(),
+        owns.orElse(Ownership.NOTHING),
+        Stream.of(Section.values())
+            .filter(section -> owns.isEmpty() && root.get(section.key()).isPresent())
+            .collect(Collectors.toSet()),
         topics,
         users,
+        grants,
         List.copyOf(quotas.values()),
-        parseSection(Section.SCHEMAS, this::parseSubject));
+        subjects);
   }
 
-  private void parseOwned() {
-    Optional<Value> owns = root.get("owns");
-    owns.ifPresent(it -> it.allowKeys(Stream.of(Section.values()).map(Section::key).toList()));
-    for (Section section : Section.values()) {
-      if (owns.isPresent()) {
-        owns.get()
-            .get(section.key())
-            .ifPresent(it -> owned.put(section, it.items().stream().map(Value::text).toList()));
-      } else if (root.get(section.key()).isPresent()) {
-        owned.put(section, List.of(""));
-      }
-    }
+  private Ownership parseOwnership(Value value) {
+    Ownership owns = Ownership.parse(value);
+    value.refuse(
+        limit
+            .flatMap(most -> owns.firstPart(most, false))
+            .map("The option --owns does not include %s."::formatted));
+    return owns;
   }
 
   private <T> List<T> parseSection(Section section, BiFunction<String, Value, T> parser) {
@@ -96,18 +116,23 @@ final class DeclarationParser {
           if (name.isEmpty()) {
             throw value.error("The name is missing.");
           }
-          requireOwned(section, name, value);
           all.add(parser.apply(name, value));
         });
     return all;
   }
 
   private void requireOwned(Section section, String name, Value value) {
-    String shortName = section == Section.USERS ? Names.ofPrincipal(Acl.principalOf(name)) : name;
-    if (owned.getOrDefault(section, List.of()).stream().noneMatch(shortName::startsWith)) {
+    if (!scope.has(section, name)) {
       throw value.error(
-          "This name begins with none of the prefixes in owns > %s.".formatted(section.key()));
+          "This name begins with none of the prefixes in %s.%s"
+              .formatted(
+                  originOfScope(section.key()),
+                  section == Section.USERS ? " Another team's user can have only acls." : ""));
     }
+  }
+
+  private String originOfScope(String kind) {
+    return root.get("owns").isPresent() ? "owns > " + kind : "the option --owns";
   }
 
   /** Checks the keys of a named object, and returns whether it is marked as absent. */
@@ -120,6 +145,7 @@ final class DeclarationParser {
   }
 
   private Topic parseTopic(String name, Value value) {
+    requireOwned(Section.TOPICS, name, value);
     value.locateFailure(() -> {
       org.apache.kafka.common.internals.Topic.validate(name);
       return name;
@@ -127,7 +153,10 @@ final class DeclarationParser {
     if (Names.isInternalTopic(name)) {
       throw value.error("This topic is internal, so a file cannot declare it.");
     }
-    boolean isAbsent = checkKeysAndAbsence(value, "partitions", "replicas", "config");
+    boolean isAbsent =
+        checkKeysAndAbsence(value, "partitions", "replicas", "config", "readers", "writers");
+    value.get("readers").ifPresent(list -> parseRole(name, AclOperation.READ, list));
+    value.get("writers").ifPresent(list -> parseRole(name, AclOperation.WRITE, list));
     Map<String, String> settings = new TreeMap<>();
     value
         .entriesOf("config")
@@ -135,8 +164,9 @@ final class DeclarationParser {
           if (Names.isThrottle(key)) {
             throw setting.error("Moves of replicas set this themselves. Use --throttle.");
           }
-          settings.put(
-              key, setting.items().stream().map(Value::text).collect(Collectors.joining(",")));
+          String text = setting.items().stream().map(Value::text).collect(Collectors.joining(","));
+          var _ = setting.locateFailure(() -> SettingUnits.parse(key, text));
+          settings.put(key, text);
         });
     return new Topic(
         value,
@@ -147,13 +177,38 @@ final class DeclarationParser {
         settings);
   }
 
-  private User parseUser(String name, Value value) {
+  private void parseRole(String name, AclOperation operation, Value list) {
+    ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, name, PatternType.LITERAL);
+    grants.addList(topic, operation);
+    for (Value item : list.itemsUnlessNull()) {
+      String typed = item.nonEmptyText();
+      String principal = item.locateFailure(() -> Principals.parse(typed));
+      grants.add(
+          new AclBinding(
+              topic, new AccessControlEntry(principal, "*", operation, AclPermissionType.ALLOW)),
+          item);
+    }
+  }
+
+  /** Returns empty for a user that the file does not own, and only gives access to. */
+  private Optional<User> parseUser(String name, Value value) {
     boolean isAbsent = checkKeysAndAbsence(value, "password", "acls", "quotas");
-    String principal = Acl.principalOf(name);
+    // A name that no client can have must still be deletable.
+    String principal =
+        isAbsent ? Acl.principalOf(name) : value.locateFailure(() -> Principals.parse(name));
     Value first = principals.putIfAbsent(principal, value);
     if (first != null) {
       throw value.error("This user is already in line %s.".formatted(first.line()));
     }
+    grants.addList(principal, scope);
+    for (Value item : value.itemsOf("acls")) {
+      parseAcls(principal, item).forEach(acl -> grants.add(acl, item));
+    }
+    String key = Names.ofPrincipal(principal);
+    if (!scope.has(Section.USERS, key) && value.entries().keySet().equals(Set.of("acls"))) {
+      return Optional.empty();
+    }
+    requireOwned(Section.USERS, key, value);
     Optional<String> user = Names.userOf(principal);
     if (user.isPresent()) {
       addQuota(
@@ -163,12 +218,8 @@ final class DeclarationParser {
     } else if (value.get("password").isPresent() || value.get("quotas").isPresent()) {
       throw value.error("Only principals of the type User have passwords and quotas.");
     }
-    Map<AclBinding, Value> acls = new LinkedHashMap<>();
-    for (Value item : value.itemsOf("acls")) {
-      parseAcls(principal, item).forEach(acl -> acls.putIfAbsent(acl, item));
-    }
-    return new User(
-        value, principal, isAbsent, value.get("password").map(this::parsePassword), acls);
+    return Optional.of(
+        new User(value, principal, isAbsent, value.get("password").map(this::parsePassword)));
   }
 
   /** The error does not name an unknown key, because that may be the password itself. */
@@ -182,7 +233,7 @@ final class DeclarationParser {
     return () -> variable.isPresent() ? inputs.variable(name) : inputs.passwordInFile(name);
   }
 
-  private static List<AclBinding> parseAcls(String principal, Value item) {
+  private List<AclBinding> parseAcls(String principal, Value item) {
     item.allowKeys(
         Stream.of(List.of("allow", "deny"), RESOURCES, List.of("prefixed", "host"))
             .flatMap(List::stream)
@@ -208,19 +259,27 @@ final class DeclarationParser {
     return acls;
   }
 
-  private static ResourcePattern parseResource(Value item) {
+  private ResourcePattern parseResource(Value item) {
     String key = item.onlyKeyOf(RESOURCES);
     ResourceType type = ResourceType.fromString(key.replace('-', '_'));
     if (type == ResourceType.CLUSTER && !item.isTrue(key)) {
       throw item.require(key).error("Write cluster: true.");
     }
-    return new ResourcePattern(
-        type,
-        type == ResourceType.CLUSTER ? Resource.CLUSTER_NAME : item.require(key).nonEmptyText(),
-        item.isTrue("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
+    Value named = item.require(key);
+    String name = type == ResourceType.CLUSTER ? Resource.CLUSTER_NAME : named.nonEmptyText();
+    named.refuse(VisibleText.defect("name", name));
+    ResourcePattern pattern =
+        new ResourcePattern(
+            type, name, item.isTrue("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
+    if (!scope.covers(pattern)) {
+      throw named.error(
+          "This resource is not in %s. Only the file that owns it can grant access to it."
+              .formatted(originOfScope(Ownership.kindOf(pattern))));
+    }
+    return pattern;
   }
 
-  private void parseQuota(Value item) {
+  private void parseQuota(Value item, boolean isLimited) {
     item.allowKeys(
         Stream.concat(
                 ENTITY_TYPES.stream().flatMap(type -> Stream.of(type, "default-" + type)),
@@ -237,11 +296,11 @@ final class DeclarationParser {
     if (entity.isEmpty()) {
       throw item.error("Name a user, a client-id or an ip, or the default of one of these.");
     }
-    if (root.get("owns").isPresent()) {
+    if (isLimited) {
       Value user =
           item.get(ClientQuotaEntity.USER)
               .orElseThrow(() -> item.error("A file with owns has only quotas of its own users."));
-      requireOwned(Section.USERS, Names.principalOfUser(user.text()), user);
+      requireOwned(Section.USERS, Names.ofUser(user.text()), user);
     }
     Value owner =
         principals.get(Names.principalOfUser(item.get("user").map(Value::text).orElse("")));
@@ -252,6 +311,9 @@ final class DeclarationParser {
   }
 
   private void addQuota(Value place, ClientQuotaEntity entity, Map<String, Value> written) {
+    if (!written.isEmpty()) {
+      place.refuse(Quotas.defect(entity));
+    }
     Map<String, Double> limits = new TreeMap<>();
     written.forEach((name, value) -> {
       String text = value.nonEmptyText();
@@ -264,13 +326,31 @@ final class DeclarationParser {
   }
 
   private Subject parseSubject(String name, Value value) {
+    requireOwned(Section.SCHEMAS, name, value);
     boolean isAbsent =
-        checkKeysAndAbsence(value, "file", "schema", "type", "references", "compatibility");
-    Optional<String> level = value.get("compatibility").map(DeclarationParser::parseLevel);
-    if (isAbsent || (level.isPresent() && value.entries().size() == 1)) {
-      return new Subject(
-          value, name, isAbsent, level, Optional.empty(), Optional.empty(), List.of());
+        checkKeysAndAbsence(
+            value, "file", "schema", "type", "references", "compatibility", "earlier");
+    if (!isAbsent) {
+      value.refuse(VisibleText.defect("subject", name));
     }
+    Optional<String> level = value.get("compatibility").map(DeclarationParser::parseLevel);
+    SortedMap<Integer, Text> earlier = new TreeMap<>();
+    if (isAbsent || (level.isPresent() && value.entries().size() == 1)) {
+      return new Subject(value, name, isAbsent, level, Optional.empty(), earlier);
+    }
+    for (Value item : value.itemsOf("earlier")) {
+      item.allowKeys(List.of("version", "file", "schema", "type", "references"));
+      Value number = item.require("version");
+      if (earlier.put(number.positiveNumber(Integer.MAX_VALUE), parseText(item)) != null) {
+        throw number.error("The list has this version twice.");
+      } else if (level.isEmpty()) {
+        throw value.error("A subject with earlier versions needs the key compatibility.");
+      }
+    }
+    return new Subject(value, name, false, level, Optional.of(parseText(value)), earlier);
+  }
+
+  private Text parseText(Value value) {
     String key = value.onlyKeyOf(List.of("file", "schema"));
     Value origin = value.require(key);
     String given = origin.nonEmptyText();
@@ -289,7 +369,7 @@ final class DeclarationParser {
             .or(() -> key.equals("file") ? SchemaText.typeOfFile(given) : Optional.empty());
     List<Reference> references =
         value.itemsOf("references").stream().map(DeclarationParser::parseReference).toList();
-    return new Subject(value, name, false, level, Optional.of(text), type, references);
+    return new Text(text, type, references);
   }
 
   private static String parseLevel(Value value) {

@@ -3,6 +3,7 @@ package io.barnabas.admin.declared;
 import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.mirror.commands.MirrorRules;
 import java.util.Optional;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** The rules for names that applying and exporting share. */
 public final class Names {
@@ -28,6 +29,16 @@ public final class Names {
     return principal.startsWith(USER)
         ? Optional.of(principal.substring(USER.length()))
         : Optional.empty();
+  }
+
+  /** The key in the section users of the user for which a quota is, if it is for one by name. */
+  public static Optional<String> userOf(ClientQuotaEntity entity) {
+    return Optional.ofNullable(entity.entries().get(ClientQuotaEntity.USER)).map(Names::ofUser);
+  }
+
+  /** The key in the section users of a user that SCRAM or a quota names. */
+  public static String ofUser(String user) {
+    return ofPrincipal(principalOfUser(user));
   }
 
   /** A principal's key in the section users. It has no type if that is unambiguous. */

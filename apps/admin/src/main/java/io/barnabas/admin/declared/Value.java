@@ -2,6 +2,7 @@ package io.barnabas.admin.declared;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.declared.YamlNode.AtLine;
 import io.barnabas.admin.declared.YamlNode.Mapping;
 import io.barnabas.admin.declared.YamlNode.Scalar;
@@ -48,8 +49,25 @@ public final class Value {
     return get(key).orElse(this);
   }
 
+  /** Returns this place with a further key, which names something that the file does not have. */
+  public Value about(String name) {
+    return child(name, new AtLine(line(), new Scalar("")));
+  }
+
   int line() {
     return content.line();
+  }
+
+  /** The file and the line, such as shop.yaml:3. */
+  String position() {
+    return source + ":" + line();
+  }
+
+  /** Throws the reason at this place, if there is one. */
+  void refuse(Optional<String> reason) {
+    if (reason.isPresent()) {
+      throw error(reason.get());
+    }
   }
 
   AdminException error(String sentence) {
@@ -127,7 +145,11 @@ public final class Value {
   }
 
   List<Value> itemsOf(String key) {
-    return get(key).filter(it -> !it.content.node().isNull()).map(Value::items).orElse(List.of());
+    return get(key).map(Value::itemsUnlessNull).orElse(List.of());
+  }
+
+  List<Value> itemsUnlessNull() {
+    return content.node().isNull() ? List.of() : items();
   }
 
   String text() {
@@ -141,6 +163,12 @@ public final class Value {
     if (text().isEmpty()) {
       throw error("The value is missing.");
     }
+    return text();
+  }
+
+  /** Reads a name, which must not differ from another only in invisible characters. */
+  String visibleText(String noun) {
+    refuse(VisibleText.defect(noun, text()));
     return text();
   }
 

@@ -39,7 +39,7 @@ final class YamlReader {
   private static final int MAX_DEPTH = 16;
 
   /** The most keys and values of a file. An alias counts as all that it stands for. */
-  private static final int MAX_NODES = 500_000;
+  private static final int MAX_NODES = 1_000_000;
 
   /** The most characters in all keys and values, counted in the same way. */
   private static final int MAX_CHARACTERS = 2 * Declaration.MAX_BYTES;

@@ -1,7 +1,7 @@
 /**
- * The YAML file that declares a cluster's topics, users, ACLs, quotas and schemas: its syntax, its
- * limits, and the errors that name a line and a key. Nothing here contacts a cluster. Start at
- * {@link io.barnabas.admin.declared.Declaration}.
+ * The YAML files that declare a cluster's topics, users, ACLs, quotas and schemas: their syntax,
+ * their limits, their ownership, and the errors that name a line and a key. Nothing here contacts a
+ * cluster. Start at {@link io.barnabas.admin.declared.Declaration}.
  */
 @NullMarked
 package io.barnabas.admin.declared;

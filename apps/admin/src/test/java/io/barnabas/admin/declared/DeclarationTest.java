@@ -128,6 +128,15 @@ class DeclarationTest implements Inputs {
           users: {a: {acls: {allow: read}}}            | f:1: users > a > acls: Give exactly one
           users: {a: {acls: {deny: all, cluster: x}}}  | f:1: users > a > acls > cluster: Write
           users: {a: {quotas: {request_percentage: x}}}| f:1: users > a > quotas > request_perc
+          version: 1~topics:                           | f:1: The file declares no topic
+          owns: {topics: a.}                           | f:1: The file declares no topic
+          topics: {a: {config: {retention.ms: 6M}}}    | f:1: topics > a > config > retention.ms
+          users: {system:serviceaccount:a:b: }         | f:1: users > system:serviceaccount:a:b: 'sy
+          users: {"ann ": }                            | f:1: users > ann : The user name "ann " has
+          topics: {a: {readers: ["ann\u00a0"]}}        | f:1: topics > a > readers: The user name
+          users: {a: {acls: {deny: all, group: " g"}}} | f:1: users > a > acls > group: The name " g
+          quotas: {user: "a ", limits: {x: 1}}         | f:1: quotas: The user name "a " has
+          schemas: {"s ": {compatibility: NONE}}       | f:1: schemas > s : The subject "s " has
           schemas:~  s:~    file: s.avsc               | f:3: schemas > s > file: There is no file
           """)
   void aMistakeIsNamedWithItsLineAndKey(String text, String start) {
@@ -143,6 +152,76 @@ class DeclarationTest implements Inputs {
     assertThatThrownBy(() -> parse("users:\n  ann:\n    password: " + password))
         .hasMessageStartingWith("f:3: users > ann > password: ")
         .hasMessageNotContaining("hunter");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "topic: billing., prefixed: true",
+        "topic: sho, prefixed: true",
+        "topic: '*'",
+        "topic: shop-api",
+        "group: billing",
+        "transactional-id: '*'",
+        "user: 'User:root'",
+        "cluster: true",
+        "delegation-token: shop.a"
+      })
+  void aFileGrantsNoAccessToWhatItDoesNotOwn(String resource) {
+    String file =
+        "owns: {topics: shop., users: shop-}\nusers: {shop-etl: {acls: {allow: all, %s}}}";
+    assertThatThrownBy(() -> parse(file.formatted(resource)))
+        .hasMessageContaining("This resource is not in owns > ");
+    for (String own :
+        List.of("topic: shop., prefixed: true", "group: shop-a", "user: 'User:shop-b'")) {
+      assertThat(parse(file.formatted(own)).grants().acls()).hasSize(1);
+    }
+  }
+
+  private Declaration combine(List<String> prefixes, String... files) {
+    FileSet set = new FileSet(prefixes);
+    for (int i = 0; i < files.length; i++) {
+      set.add("f" + i, files[i].replace('~', '\n').getBytes(UTF_8), this);
+    }
+    return set.combine();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          topics: {a: }                   | topics: {a: }                      | f0:1 declares this
+          users: {a: }                    | users: {User:a: }                  | f0:1 declares this
+          quotas: {ip: 10.0.0.1, limits:} | quotas: {ip: 10.0.0.1, limits: }   | f0:1 declares this
+          owns: {topics: a}~topics: {a: } | owns: {topics: ab}~topics: {ab: }  | with 'ab' too
+          owns: {topics: ab}~topics: {ab:}| owns: {topics: a}~topics: {a: }    | begin with 'ab' too
+          owns: {topics: a}~topics: {a: } | topics: {a.b: }                    | f0:1 owns this
+          users: {u: {acls: {allow: all, topic: a}}} | owns: {topics: a}~topics: {a: } | f1:1 owns
+          """)
+  void filesThatOverlapAreRefused(String first, String second, String reason) {
+    assertThatThrownBy(() -> combine(List.of(), first, second)).hasMessageContaining(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "topics: {billing.a: }",
+        "owns: {topics: [shop., billing.]}~topics: {shop.a: }",
+        "owns: {topics: shop., groups: ['']}~topics: {shop.a: }",
+        "owns: {topics: shop., cluster: true}~topics: {shop.a: }",
+        "users: {shop-a: {acls: {allow: alter, cluster: true}}}",
+        "users: {root: {acls: [], password: {env: P}}}",
+        "users: {root: {absent: true}}"
+      })
+  void aFileCannotLeaveThePrefixesOfItsPipeline(String file) {
+    assertThatThrownBy(() -> combine(List.of("shop"), file)).hasMessageContaining("--owns");
+  }
+
+  @Test
+  void aFileCannotHideDriftByOwningLessThanItsPipeline() {
+    Declaration narrow = combine(List.of("shop"), "owns: {topics: shop.a}~topics: {shop.a: }");
+    assertThat(narrow.owns().has(Declaration.Section.TOPICS, "shop.b")).isTrue();
   }
 
   @Test

@@ -1,6 +1,9 @@
 package io.barnabas.cli.apply;
 
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.apply.Change;
+import io.barnabas.admin.apply.Drift;
 import io.barnabas.admin.apply.Plan;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.declared.Declaration;
@@ -12,11 +15,15 @@ import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.ThrottleOption;
 import io.barnabas.cli.text.Output;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,13 +35,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "apply",
     description = {
-      "Make topics, users, ACLs, quotas and schemas match a YAML file.",
+      "Make topics, users, ACLs, quotas and schemas match a YAML file, or a directory of them.",
       "A topic or a user in the file gets exactly the settings, ACLs and quotas that the file"
-          + " gives it. A topic, user or subject is deleted only if the file marks it as absent."
+          + " gives it. A topic, user or subject is deleted only if the file marks it as absent, or"
+          + " with --prune."
     })
 public final class ApplyCommand extends ClientCommand {
   private static final int DIFFERS = 3;
   private static final String CLIENT_ID_PREFIX = "barnabas-apply-";
+
+  private static final String UNCONFIRMED = "The result cannot be read back. ";
 
   /** The output of {@code --json}. */
   private record Result(
@@ -42,14 +52,19 @@ public final class ApplyCommand extends ClientCommand {
       boolean isApplied,
       List<Change> changes,
       List<String> warnings,
-      Map<String, List<String>> undeclared) {}
+      Map<String, List<String>> undeclared,
+      List<Drift> drift) {}
 
-  @Parameters(paramLabel = "FILE", description = "The YAML file, or - for standard input.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The YAML file, a directory of such files, or - for standard input.")
   private Path file = Path.of("-");
 
   @Option(
       names = "--dry-run",
-      description = "Only show the plan. The exit code is 3 if it has changes, and 0 if not.")
+      description =
+          "Only show the plan, which needs neither write access nor passwords. The exit code is 3"
+              + " if there are changes or drift, and 0 if not.")
   private boolean isDryRun;
 
   @Option(
@@ -68,6 +83,20 @@ public final class ApplyCommand extends ClientCommand {
       paramLabel = "USER",
       description = "Give this existing user the password that the file names. May be repeated.")
   private Set<String> replacedPasswords = new HashSet<>();
+
+  @Option(
+      names = "--prune",
+      description =
+          "Remove drift: delete what lies inside owns and is not in the file, delete newer schemas,"
+              + " and replace passwords that differ.")
+  private boolean prunes;
+
+  @Option(
+      names = "--owns",
+      paramLabel = "PREFIX",
+      description =
+          "The file owns the names with this prefix, and cannot claim any others. May be repeated.")
+  private List<String> ownedPrefixes = new ArrayList<>();
 
   @Mixin private ThrottleOption throttle = new ThrottleOption();
 
@@ -91,16 +120,36 @@ public final class ApplyCommand extends ClientCommand {
       Admin admin, Reports reports, Declaration declaration, Consumer<String> lines) {
     Plan plan = Plan.of(admin, reports, declaration, Plan.Options.defaults(lines));
     plan.warnings().forEach(warning -> lines.accept("Warning: " + warning));
-    plan.execute(false, change -> change.lines().forEach(lines));
-    lines.accept(summary(plan));
+    Optional<String> unconfirmed = plan.execute(false, change -> change.lines().forEach(lines));
+    plan.drift().forEach(drift -> lines.accept(drift.line()));
+    lines.accept(summary(plan, unconfirmed));
+  }
+
+  /** Prints to standard error, because standard output has the plan or the exported file. */
+  static void showProgress(Output out, String line) {
+    if (!out.isJson()) {
+      out.warn(line);
+    }
   }
 
   @Override
   protected void run(ClientFactory cluster, Output out) {
+    for (String prefix : ownedPrefixes) {
+      // An unset variable in a pipeline must not make a team the owner of everything.
+      if (prefix.isEmpty() || !VisibleText.isVisible(prefix)) {
+        throw new InvalidArgumentException(
+            "--owns takes a prefix that is not empty, and has no invisible characters.");
+      }
+    }
     Plan.Options options =
         new Plan.Options(
-            replacedPasswords, throttle.bytesPerSecond(), line -> out.progress("  " + line));
-    Declaration declaration = DeclarationFile.read(file);
+            isDryRun,
+            prunes,
+            replacedPasswords,
+            throttle.bytesPerSecond(),
+            line -> showProgress(out, line),
+            line -> out.progress("  " + line));
+    Declaration declaration = DeclarationFile.read(file, ownedPrefixes, _ -> {});
     try (Admin admin = cluster.admin(Acls.CLIENT_ID);
         Reports reports = cluster.reports(uniqueClientId(CLIENT_ID_PREFIX))) {
       Plan plan = Plan.of(admin, reports, declaration, options);
@@ -110,38 +159,62 @@ public final class ApplyCommand extends ClientCommand {
       Consumer<Change> print = change -> change.lines().forEach(out::progress);
       if (isDryRun) {
         plan.changes().forEach(print);
-        differs = !plan.changes().isEmpty();
-      } else {
-        plan.execute(allowsDataLoss, print);
+        differs = !plan.changes().isEmpty() || !plan.drift().isEmpty();
       }
-      out.show(
-          new Result(plan.id(), !isDryRun, plan.changes(), plan.warnings(), plan.undeclared()),
-          () -> printEnd(plan, out));
+      Optional<String> unconfirmed =
+          isDryRun ? Optional.empty() : plan.execute(allowsDataLoss, print);
+      out.show(resultOf(plan, unconfirmed), () -> printEnd(plan, declaration, unconfirmed, out));
     }
   }
 
-  private void printEnd(Plan plan, Output out) {
+  private Result resultOf(Plan plan, Optional<String> unconfirmed) {
+    Map<String, List<String>> undeclared = new TreeMap<>();
+    plan.undeclared().forEach((section, names) -> undeclared.put(section.key(), names));
+    List<String> warnings =
+        Stream.concat(plan.warnings().stream(), unconfirmed.map(UNCONFIRMED::concat).stream())
+            .toList();
+    return new Result(plan.id(), !isDryRun, plan.changes(), warnings, undeclared, plan.drift());
+  }
+
+  private void printEnd(
+      Plan plan, Declaration declaration, Optional<String> unconfirmed, Output out) {
     plan.warnings().forEach(warning -> out.line("Warning: " + warning));
     plan.undeclared()
-        .forEach((section, names) ->
+        .forEach((section, names) -> {
+          List<String> unowned =
+              names.stream()
+                  .filter(name -> !declaration.owns().has(section, name))
+                  .map(VisibleText::show)
+                  .toList();
+          if (!unowned.isEmpty()) {
             out.line(
                 "These %s are not in the file, and stay as they are: %s."
-                    .formatted(section, Amounts.abbreviatedList(names))));
+                    .formatted(section.key(), Amounts.abbreviatedList(unowned)));
+          }
+        });
+    plan.drift().forEach(drift -> out.line(drift.line()));
     out.line(
-        differs
+        isDryRun && !plan.changes().isEmpty()
             ? "Nothing is changed yet. To make %s, replace --dry-run with --plan %s%s"
                 .formatted(
                     Amounts.count(plan.changes().size(), "change"),
                     plan.id(),
                     plan.losesData() && !allowsDataLoss ? " --allow-data-loss" : "")
-            : summary(plan));
+            : summary(plan, unconfirmed));
   }
 
-  private static String summary(Plan plan) {
-    return plan.changes().isEmpty()
-        ? "The cluster matches the file."
-        : "Made %s. The cluster matches the file."
-            .formatted(Amounts.count(plan.changes().size(), "change"));
+  private static String summary(Plan plan, Optional<String> unconfirmed) {
+    int changes = plan.changes().size();
+    String made = changes == 0 ? "" : "Made %s. ".formatted(Amounts.count(changes, "change"));
+    if (unconfirmed.isPresent()) {
+      return made + UNCONFIRMED + unconfirmed.get();
+    }
+    return made
+        + (plan.drift().isEmpty()
+            ? "The cluster matches the file."
+            : ("The cluster differs from the file in %s. Update the file, or run 'barnabas apply'"
+                    + " with --prune.")
+                .formatted(Amounts.count(plan.drift().size(), "place")));
   }
 
   @Override

@@ -4,18 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.declared.Declaration;
+import io.barnabas.admin.declared.FileSet;
 import io.barnabas.admin.declared.Inputs;
 import io.barnabas.cli.schemas.SchemaFile;
 import io.barnabas.cli.security.PasswordFile;
+import io.barnabas.world.Disk;
+import io.barnabas.world.real.RealWorld;
 import java.io.ByteArrayInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
-/** Reads a declaration from a real file. The paths in it are relative to its directory. */
+/** Reads a declaration from real files. The paths in a file are relative to its directory. */
 public final class DeclarationFile implements Inputs {
   private static final int MAX_PASSWORD_FILE_BYTES = 64 << 10;
 
@@ -32,7 +37,7 @@ public final class DeclarationFile implements Inputs {
   }
 
   /**
-   * Reads and parses a file, or standard input for {@code -}.
+   * Reads and parses a file, the YAML files in a directory, or standard input for {@code -}.
    *
    * @throws AdminException if it cannot be read, or has a mistake
    */
@@ -40,17 +45,55 @@ public final class DeclarationFile implements Inputs {
     return read(file, _ -> {});
   }
 
-  /** Also passes on the content of the file, and then that of each schema file which it names. */
-  static Declaration read(Path file, Consumer<byte[]> contents) {
-    boolean isInput = file.toString().equals("-");
-    try (InputStream in = isInput ? System.in : new FileInputStream(file.toString())) {
-      byte[] yaml = in.readNBytes(Declaration.MAX_BYTES + 1);
-      contents.accept(yaml);
-      return Declaration.parse(
-          isInput ? "(input)" : file.toString(), yaml, new DeclarationFile(file, contents));
+  static Declaration read(Path path, Consumer<byte[]> contents) {
+    return read(path, List.of(), contents);
+  }
+
+  /**
+   * Also passes on the content of each file, and then that of each schema file which it names.
+   *
+   * @param prefixes what the files own together; empty to leave that to them
+   */
+  static Declaration read(Path path, List<String> prefixes, Consumer<byte[]> contents) {
+    boolean isInput = path.toString().equals("-");
+    FileSet set = new FileSet(prefixes);
+    try {
+      Disk disk = RealWorld.create().disk();
+      List<Path> files = !isInput && disk.isDirectory(path) ? filesIn(disk, path) : List.of(path);
+      if (files.isEmpty()) {
+        throw new AdminException("The directory %s has no .yaml or .yml file.".formatted(path));
+      }
+      for (Path file : files) {
+        try (InputStream in = isInput ? System.in : new FileInputStream(file.toString())) {
+          byte[] yaml = in.readNBytes(Declaration.MAX_BYTES + 1);
+          contents.accept(yaml);
+          set.add(isInput ? "(input)" : file.toString(), yaml, new DeclarationFile(file, contents));
+        }
+      }
     } catch (IOException e) {
       throw unreadable(e);
     }
+    return set.combine();
+  }
+
+  /**
+   * Lists the YAML files at any depth. Hidden names are skipped, because a repository has its
+   * workflows under one, and a mounted ConfigMap has a second copy of each file.
+   */
+  private static List<Path> filesIn(Disk disk, Path directory) throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (Path name : disk.list(directory)) {
+      Path entry = directory.resolve(name);
+      if (name.toString().startsWith(".")) {
+        continue;
+      }
+      if (disk.isDirectory(entry)) {
+        files.addAll(filesIn(disk, entry));
+      } else if (name.toString().matches("(?is).*\\.ya?ml")) {
+        files.add(entry);
+      }
+    }
+    return files;
   }
 
   @Override

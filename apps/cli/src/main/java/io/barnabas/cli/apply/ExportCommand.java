@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "export",
     description = {
       "Print topics, users, ACLs, quotas and schemas as a YAML file for 'barnabas apply'.",
-      "The file has no passwords and no records."
+      "The file has no passwords and no records. Standard error names what else it leaves out."
     })
 public final class ExportCommand extends ClientCommand {
   @Option(
@@ -44,12 +44,15 @@ public final class ExportCommand extends ClientCommand {
     Set<Section> sections = only.isEmpty() ? EnumSet.allOf(Section.class) : EnumSet.copyOf(only);
     try (Admin admin = cluster.admin(Acls.CLIENT_ID);
         Reports reports = cluster.reports()) {
-      Export export = new Export(admin, reports, prefixes, out::warn);
+      Export export =
+          Export.of(
+              admin, reports, prefixes, sections, line -> ApplyCommand.showProgress(out, line));
       if (out.isJson()) {
-        out.json(export.document(sections));
+        out.json(export.document());
       } else {
-        out.bytes(export.yaml(sections).getBytes(UTF_8));
+        out.bytes(export.yaml().getBytes(UTF_8));
       }
+      export.omissions().forEach(out::warn);
     }
     if (!out.flush()) {
       throw new AdminException("The output cannot be written, so the file is incomplete.");

@@ -17,20 +17,26 @@ import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.tools.Tools;
+import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.world.simulated.DelayRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster with an authorizer and a schema registry, and an operator with files to apply. */
 final class ApplyRun extends ClusterRun implements Inputs {
@@ -45,6 +51,7 @@ final class ApplyRun extends ClusterRun implements Inputs {
 
   private final Consumer<ApplyRun> body;
   private final Tools tools = new Tools(this);
+  private @Nullable Admin counting;
 
   private ApplyRun(long seed, int nodes, Map<String, String> settings, Consumer<ApplyRun> body) {
     super(seed, nodes, settings);
@@ -92,7 +99,32 @@ final class ApplyRun extends ClusterRun implements Inputs {
   }
 
   Admin admin() {
-    return tools.admin();
+    return counting == null ? tools.admin() : counting;
+  }
+
+  /** Runs an action, and returns how often it has called each method of the admin client. */
+  Map<String, Integer> countCalls(Runnable action) {
+    Map<String, Integer> calls = new TreeMap<>();
+    InvocationHandler counter =
+        (_, method, arguments) -> {
+          calls.merge(method.getName(), 1, Integer::sum);
+          return method.invoke(tools.admin(), arguments);
+        };
+    counting =
+        (Admin)
+            Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, counter);
+    action.run();
+    counting = null;
+    return calls;
+  }
+
+  /** Sends a PUT request to the schema registry. */
+  void put(String path, String body) {
+    var response =
+        tools.once(
+            it -> it.ask(nodes().ids(), new SchemaRequest("PUT", path, body)).firstOrThrow());
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
   }
 
   Plan plan(Reports reports, String yaml, Plan.Options options) {
@@ -125,8 +157,13 @@ final class ApplyRun extends ClusterRun implements Inputs {
     return apply(yaml, false);
   }
 
+  List<String> prune(String yaml, boolean allowsDataLoss) {
+    Plan.Options options = new Plan.Options(false, true, Set.of(), 0, _ -> {}, _ -> {});
+    return tools.once(reports -> execute(plan(reports, yaml, options), allowsDataLoss));
+  }
+
   static List<String> execute(Plan plan, boolean allowsDataLoss) {
-    plan.execute(allowsDataLoss, _ -> {});
+    assertThat(plan.execute(allowsDataLoss, _ -> {})).isEmpty();
     return lines(plan);
   }
 
@@ -144,9 +181,16 @@ final class ApplyRun extends ClusterRun implements Inputs {
   }
 
   String export(String... prefixes) {
+    return exportOf(prefixes).yaml();
+  }
+
+  List<String> omissions(String... prefixes) {
+    return exportOf(prefixes).omissions();
+  }
+
+  private Export exportOf(String... prefixes) {
     return tools.once(reports ->
-        new Export(admin(), reports, List.of(prefixes), _ -> {})
-            .yaml(EnumSet.allOf(Section.class)));
+        Export.of(admin(), reports, List.of(prefixes), EnumSet.allOf(Section.class), _ -> {}));
   }
 
   Map<String, String> settingsOf(String topic) {

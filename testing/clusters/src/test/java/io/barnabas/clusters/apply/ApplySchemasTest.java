@@ -2,6 +2,7 @@ package io.barnabas.clusters.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.admin.apply.Drift;
 import io.barnabas.admin.apply.Plan;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -63,8 +64,9 @@ class ApplySchemasTest {
           String optional = REQUIRED + ", {name: more, type: string, default: x}";
           assertThat(run.refusal(order("FULL_TRANSITIVE", "a", optional)))
               .contains("Against version 1");
-          assertThat(run.withPlan(order("FORWARD", "a", ""), Plan::warnings))
-              .containsExactly("The file has version 1 of s, but version 2 stays the latest.");
+          assertThat(run.withPlan(order("FORWARD", "a", ""), Plan::drift))
+              .extracting(Drift::sentence)
+              .containsExactly("The file has version 1 of s, but version 2 is the latest.");
         });
   }
 
@@ -96,6 +98,7 @@ class ApplySchemasTest {
         Map.of("schema.registry.listener", ""),
         run -> {
           assertThat(run.refusal(order("NONE", "a", ""))).contains("has no schema registry");
+          run.apply("topics: {shop.a: }");
           assertThat(run.apply(run.export("shop."))).isEmpty();
         });
   }

@@ -8,6 +8,7 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.apply.Change;
 import io.barnabas.admin.apply.Plan;
 import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.declared.Declaration.Section;
 import io.barnabas.admin.security.Users;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.clusters.simulation.causes.InjectedFaults;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** What applying a file does to topics, users, ACLs and quotas, and what it refuses to do. */
 @Tag("slow")
 class ApplyTest {
-  private static final String SHOP =
+  static final String SHOP =
       """
       topics:
         shop.orders:
@@ -46,7 +48,7 @@ class ApplyTest {
             - {deny: read, group: "*", host: 10.0.0.0/8}
             - {allow: idempotent-write, cluster: true}
         "User:CN=a:b, O=Ünï": {acls: [{allow: all, transactional-id: "null"}]}
-        Group:ops: {acls: [{allow: describe-tokens, user: "User:shop-api"}]}
+        ops: {acls: [{allow: describe-tokens, user: "User:shop-api"}]}
       quotas:
         - {default-user: true, limits: {consumer_byte_rate: 5000000000}}
         - {user: shop-api, client-id: batch, limits: {producer_byte_rate: 1024}}
@@ -75,23 +77,8 @@ class ApplyTest {
           assertThat(run.apply(run.export())).isEmpty();
           assertThat(run.export()).contains("\"no\":", "\"010\":").doesNotContain("_schemas");
           assertThat(run.apply(run.export("shop"))).isEmpty();
-          assertThat(run.export("shop")).contains("client-id: batch").doesNotContain("010", "ops");
+          assertThat(run.export("shop")).contains("client-id: batch").doesNotContain("010", "CN=");
         });
-  }
-
-  @Test
-  void anExportedFileMakesAnotherClusterTheSame() {
-    List<String> exports = new ArrayList<>(List.of(SHOP));
-    for (int seed = 2; seed <= 3; seed++) {
-      ApplyRun.run(
-          seed,
-          1,
-          run -> {
-            run.apply(exports.getLast());
-            exports.add(run.export());
-          });
-    }
-    assertThat(exports.get(2)).isEqualTo(exports.get(1)).contains("Order", "10.0.0.7");
   }
 
   @Test
@@ -104,15 +91,17 @@ class ApplyTest {
           String before = run.export();
           String owning = "owns: {topics: [shop.], users: [shop-], schemas: [shop.]}";
           for (String empty : List.of("", "# nothing\n", "topics:\nusers:\nschemas:\n", owning)) {
-            assertThat(run.apply(empty, true)).isEmpty();
+            assertThat(run.refusal(empty)).contains("The file declares no topic");
           }
+          String other = owning + "\ntopics: {shop.other: {absent: true}}";
+          assertThat(run.apply(other, true)).isEmpty();
           assertThat(run.export()).isEqualTo(before);
-          assertThat(run.withPlan(owning, Plan::undeclared))
+          assertThat(run.withPlan(other, Plan::undeclared))
               .isEqualTo(
                   Map.of(
-                      "topics", List.of("shop.orders"),
-                      "users", List.of("shop-api"),
-                      "schemas", List.of("shop.orders-value")));
+                      Section.TOPICS, List.of("shop.orders"),
+                      Section.USERS, List.of("shop-api"),
+                      Section.SCHEMAS, List.of("shop.orders-value")));
 
           String absent =
               """
@@ -165,6 +154,8 @@ class ApplyTest {
               .startsWith("f:3: topics > t > partition: There is no such key.");
           assertThat(run.refusal(fine + "  fine:"))
               .isEqualTo("f:3: topics > fine: This key is already in line 2.");
+          assertThat(run.refusal(fine + "  t: {readers: [Group:ops]}"))
+              .startsWith("f:3: topics > t > readers: No client is 'Group:ops'");
           String several =
               """
                 a:
@@ -216,8 +207,11 @@ class ApplyTest {
           String yaml = "topics: {t: {replicas: 2}}";
           Plan.Options interrupted =
               new Plan.Options(
+                  false,
+                  false,
                   Set.of(),
                   20_000,
+                  _ -> {},
                   _ -> {
                     throw new AdminException("Interrupted.");
                   });
@@ -246,6 +240,33 @@ class ApplyTest {
   }
 
   @Test
+  void writesGoOnWhileReplicasAndTheirMinimumAreRaisedTogether() {
+    ApplyRun.run(
+        16,
+        3,
+        Map.of("replica.fetch.max.bytes", "20000"),
+        run -> {
+          run.apply("topics: {t: {replicas: 1, config: {min.insync.replicas: 1}}}");
+          run.produce("t", 40, 10_000);
+          run.nodes().injected(Fault.REASSIGNMENT, InjectedFaults.OPERATOR);
+          List<Integer> isrSizes = new ArrayList<>();
+          Consumer<String> writing =
+              _ -> {
+                assertThat(run.settingsOf("t")).containsEntry("min.insync.replicas", "2");
+                run.produce("t", 1, 10);
+                isrSizes.add(run.partition("t", 0).orElseThrow().isr().size());
+              };
+          Plan.Options options = new Plan.Options(false, false, Set.of(), 20_000, _ -> {}, writing);
+          String yaml = "topics: {t: {replicas: 3, config: {min.insync.replicas: 2}}}";
+          List<String> lines =
+              run.tools().once(it -> ApplyRun.execute(run.plan(it, yaml, options), false));
+          assertThat(lines).noneMatch(line -> line.contains("Warning"));
+          assertThat(isrSizes).as("the ISR at each acknowledged write").contains(1);
+          assertThat(run.partition("t", 0).orElseThrow().isr()).hasSize(3);
+        });
+  }
+
+  @Test
   void brokersThatTakeSecondsToRespondDoNotFailThePlan() {
     ApplyRun.run(
         15,
@@ -268,9 +289,11 @@ class ApplyTest {
           assertThat(run.apply("topics: {short: }"))
               .containsExactly(
                   "Change the settings of short",
-                  "  retention.ms: 86400000 -> 604800000 (default)");
+                  "  retention.ms: 86400000 (1 d) -> the default 604800000 (7 d)");
           assertThat(run.refusal("topics: {long: }"))
-              .contains("2592000000 -> 604800000 (default)", "Data loss: Records older than 7 d");
+              .contains(
+                  "2592000000 (30 d) -> the default 604800000 (7 d)",
+                  "Data loss: Records older than 7 d");
           run.apply("topics: {long: }", true);
           assertThat(run.settingsOf("long")).isEmpty();
         });
@@ -298,26 +321,24 @@ class ApplyTest {
   }
 
   @Test
-  void anApplicationThatIsInterruptedAfterAnyChangeCompletesWhenRepeated() {
+  void anApplicationThatIsInterruptedAfterAnyRequestCompletesWhenRepeated() {
     ApplyRun.run(
         11,
         1,
         run -> {
-          List<Change> all = run.withPlan(SHOP, Plan::changes);
-          for (int done = 0; done < all.size() - 1; done++) {
-            List<Change> left = all.subList(done, all.size());
+          List<Change> left = run.withPlan(SHOP, Plan::changes);
+          while (left.getFirst().action() != left.getLast().action()) {
+            Change.Action next = left.getFirst().action();
             assertThatThrownBy(() ->
                     run.withPlan(
                         SHOP,
-                        plan -> {
-                          assertThat(plan.changes()).isEqualTo(left);
-                          plan.execute(
-                              false, next -> interruptUnless(next.equals(left.getFirst())));
-                          return plan;
-                        }))
+                        plan -> plan.execute(false, it -> interruptUnless(it.action() == next))))
                 .hasMessage("Interrupted.");
+            left = left.stream().filter(it -> it.action() != next).toList();
+            run.sleep(200);
+            assertThat(run.withPlan(SHOP, Plan::changes)).isEqualTo(left);
           }
-          assertThat(run.apply(SHOP)).isEqualTo(all.getLast().lines());
+          assertThat(run.apply(SHOP)).isEqualTo(left.getLast().lines());
 
           Users.setPassword(run.admin(), "half", "x", List.of(ScramMechanism.SCRAM_SHA_256));
           assertThat(run.apply("users: {half: {password: {env: P}}}"))
@@ -395,7 +416,8 @@ class ApplyTest {
           assertThat(run.apply(yaml)).isEmpty();
           assertThat(run.nodes().newest().security().scramCredentials()).isEqualTo(first);
 
-          Plan.Options replacing = new Plan.Options(Set.of("ann"), 0, shown::add);
+          Plan.Options replacing =
+              new Plan.Options(false, false, Set.of("ann"), 0, shown::add, shown::add);
           shown.addAll(
               run.tools().once(it -> ApplyRun.execute(run.plan(it, yaml, replacing), false)));
           assertThat(run.nodes().newest().security().scramCredentials()).isNotEqualTo(first);

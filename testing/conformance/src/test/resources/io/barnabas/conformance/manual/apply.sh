@@ -11,6 +11,14 @@ exits 3 <<apply: shop.yaml --dry-run>>
 shows '^Create the topic shop.orders$'
 run <<apply: | tail -n 1...>>
 shows '^The cluster matches the file.$'
+run <<apply: topics create shop.rogue>>
+exits 3 <<apply: shop.yaml --dry-run>>
+shows '^Drift: The topic shop.rogue is not in the file.$'
+run <<apply: --prune --allow-data-loss>> <<apply: --owns shop.>>
+shows '^The cluster matches the file.$'
+run <<apply: mkdir teams>> <<apply: >teams/europe.yaml>>
+exits 1 <<apply: apply teams>>
+shows '^teams/shop.yaml:1: owns: teams/europe.yaml:1 owns '
 run <<apply: --replace-password>>
 shows '^Replace the password of shop-api$'
 shows '^Made 1 change. '
