@@ -17,6 +17,7 @@ import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.security.AclEffect.DeniedClient;
 import io.barnabas.admin.security.AclEffect.Loss;
 import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.security.HostPatterns;
 import io.barnabas.reports.clients.TopicTraffic;
 import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.security.authorizer.Authorizer.Subject;
@@ -167,7 +168,8 @@ final class AclComparison {
 
   private Optional<Loss> loss(Case asked) {
     // The first address of a range stands for the range.
-    Subject subject = new Subject(asked.principal(), asked.host().split("/", 2)[0]);
+    String first = asked.host().split("/", 2)[0];
+    Subject subject = new Subject(asked.principal(), HostPatterns.canonical(first).orElse(first));
     ResourcePattern resource = asked.resource();
     // A name that no literal ACL has stands for a prefix.
     String name = resource.name() + (resource.patternType() == PatternType.PREFIXED ? "\0" : "");

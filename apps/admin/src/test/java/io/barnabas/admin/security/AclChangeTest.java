@@ -58,6 +58,13 @@ class AclChangeTest {
   }
 
   @Test
+  void anAclForAnotherSpellingOfTheAddressStillAllows() {
+    Acl brief = acl("allow bob write topic orders 2001:db8::1");
+    List<Acl> before = List.of(brief, acl("allow bob write topic orders 2001:db8:0:0:0:0:0:1"));
+    assertThat(losses(effect(false, before, List.of(), List.of(brief)))).isEmpty();
+  }
+
+  @Test
   void aDenialForAllNamesEachPrincipalThatLoses() {
     List<Acl> before =
         List.of(
