@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
@@ -50,13 +51,17 @@ abstract class SmallNode {
   final int consolePort = FreePorts.one();
   final BrokerProcess node;
 
-  SmallNode(Path directory) throws Exception {
+  SmallNode(Path directory, String... jvmOptions) throws Exception {
     ClassPaths paths = ClassPaths.ofBuild();
     node =
         BrokerProcess.barnabas(
             paths,
             directory,
-            StartCache.options(paths.barnabas(), "-Xmx128m", "-XX:+ExitOnOutOfMemoryError"),
+            Stream.concat(
+                    StartCache.options(paths.barnabas(), "-Xmx128m", "-XX:+ExitOnOutOfMemoryError")
+                        .stream(),
+                    Stream.of(jvmOptions))
+                .toList(),
             Map.of(
                 "http.listener", "http://127.0.0.1:" + consolePort,
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

@@ -10,6 +10,8 @@ import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.WaitingMemory;
 import io.barnabas.world.MemoryFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -335,11 +337,50 @@ final class PendingCall implements Call, RequestHeading {
    * Computes the size of a response that must wait behind earlier ones, and counts its heap in the
    * connection's account. It may be much larger than its request.
    */
-  void measureWaitingResponse() {
-    MessageSizeAccumulator size = new MessageSizeAccumulator();
-    Objects.requireNonNull(response).addSize(size, new ObjectSerializationCache(), version);
-    waitingBytes = size.sizeExcludingZeroCopy();
-    accountResponseHeap(waitingBytes);
+  void measureWaitingResponse() throws IOException {
+    waitingBytes =
+        measure(Objects.requireNonNull(response), new ObjectSerializationCache())
+            .sizeExcludingZeroCopy();
+  }
+
+  /**
+   * Computes the size of a response, and counts its heap in the connection's account.
+   *
+   * @param cache receives a copy of each string of the response
+   * @throws IOException if the connection has ended meanwhile
+   */
+  MessageSizeAccumulator measure(ApiMessage message, ObjectSerializationCache cache)
+      throws IOException {
+    MessageSizeAccumulator size = new AccountedSize();
+    try {
+      message.addSize(size, cache, version);
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+    accountResponseHeap(size.sizeExcludingZeroCopy());
+    return size;
+  }
+
+  /**
+   * Counts a large response while it is measured, and stops if its connection is closed for lack of
+   * heap. Otherwise each processor could copy the strings of one response before any is counted.
+   */
+  private final class AccountedSize extends MessageSizeAccumulator {
+    private static final int STEP_BYTES = 64 * 1024;
+
+    private int accountedBytes = waitingBytes;
+
+    @Override
+    public void addBytes(int bytes) {
+      super.addBytes(bytes);
+      if (sizeExcludingZeroCopy() - accountedBytes >= STEP_BYTES) {
+        accountedBytes = sizeExcludingZeroCopy();
+        accountResponseHeap(accountedBytes);
+        if (session.responses().isEnded()) {
+          throw new UncheckedIOException(new ClosedChannelException());
+        }
+      }
+    }
   }
 
   int waitingBytes() {

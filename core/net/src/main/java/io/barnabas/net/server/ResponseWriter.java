@@ -79,9 +79,7 @@ final class ResponseWriter implements Writable {
   void write(PendingCall call, ApiMessage message) throws IOException {
     SampledTimes.Sample sample = call.beginSendSample();
     ObjectSerializationCache cache = new ObjectSerializationCache();
-    MessageSizeAccumulator size = new MessageSizeAccumulator();
-    message.addSize(size, cache, call.version());
-    call.accountResponseHeap(size.sizeExcludingZeroCopy());
+    MessageSizeAccumulator size = call.measure(message, cache);
     boolean flexible = call.api().responseHeaderVersion(call.version()) >= 1;
     int length = Math.addExact(size.totalSize(), flexible ? 5 : 4);
     long begin = streamedBytes + out.position();
