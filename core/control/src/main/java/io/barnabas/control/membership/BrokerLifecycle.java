@@ -55,6 +55,15 @@ public final class BrokerLifecycle implements AutoCloseable {
    */
   private static final long NO_RESPONSE_NANOS = 1_000 * MILLISECOND_NANOS;
 
+  /**
+   * Each replica extends both waits of a stopping broker by this time, because the controller does
+   * not respond until it has changed all their partitions.
+   */
+  private static final long HAND_OVER_NANOS_PER_REPLICA = MILLISECOND_NANOS;
+
+  /** The limit of that extension, well below the time after which service managers kill a node. */
+  private static final long MAX_HAND_OVER_NANOS = 60_000 * MILLISECOND_NANOS;
+
   private static final long REPEAT_LOG_NANOS = 5_000 * MILLISECOND_NANOS;
 
   /**
@@ -95,6 +104,9 @@ public final class BrokerLifecycle implements AutoCloseable {
   private final WorldThread thread;
 
   private volatile boolean wantShutDown;
+
+  /** The time that the controller gets for this broker's replicas. Set before wantShutDown. */
+  private volatile long handOverNanos;
 
   /**
    * The broker epoch of this process's registration, or {@link #NONE} while it is not registered.
@@ -414,7 +426,9 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   private void allowShutdownIfControllerSilent() {
     long dueNanos = lastResponseNanos + settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
-    if (wantShutDown && world.clock().nanoTime() - dueNanos > NO_RESPONSE_NANOS) {
+    // Without a leader of the quorum, as when a whole cluster stops, no hand-over is in progress.
+    long busyNanos = controller.leadership().leaderId().isPresent() ? handOverNanos : 0;
+    if (wantShutDown && world.clock().nanoTime() - dueNanos > NO_RESPONSE_NANOS + busyNanos) {
       released.complete(null);
     }
   }
@@ -431,15 +445,16 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   /**
    * Performs a controlled shutdown: asks the controller to move this broker's leaderships to other
-   * brokers, waits a few seconds at most, and stops the heartbeats.
+   * brokers, waits for a limited time, and stops the heartbeats.
    */
   @Override
   public void close() {
     if (settings.controlledShutdown() && epoch != NONE && joined.isDone()) {
+      handOverNanos = Math.min(replicaCount() * HAND_OVER_NANOS_PER_REPLICA, MAX_HAND_OVER_NANOS);
       wantShutDown = true;
       signal.wake();
       Signal leaving = new Signal(world);
-      leaving.await(released, CONTROLLED_SHUTDOWN_NANOS);
+      leaving.await(released, CONTROLLED_SHUTDOWN_NANOS + handOverNanos);
       if (!released.isDone()) {
         LOG.warn(
             "This broker stops before other brokers have taken over all partitions that it leads");
@@ -447,5 +462,12 @@ public final class BrokerLifecycle implements AutoCloseable {
     }
     signal.close();
     thread.join();
+  }
+
+  private long replicaCount() {
+    return controller.image().topics().values().stream()
+        .flatMap(topic -> topic.partitions().values().stream())
+        .filter(partition -> partition.replicas().contains(self.id()))
+        .count();
   }
 }
