@@ -178,7 +178,7 @@ public final class GroupsCommand extends CommandGroup {
       description = {
         "Preview a reset of a group's offsets; --execute commits the new offsets.",
         "The group must have no members. A missing group is created.",
-        "An offset outside the log is clamped to the log start offset or the log" + " end offset."
+        "A position outside the log is clamped to its start or its end, and the command says so."
       })
   static final class Reset extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "GROUP", description = "The group.")
@@ -198,7 +198,7 @@ public final class GroupsCommand extends CommandGroup {
         paramLabel = "WHERE",
         description = {
           "The new position: beginning, end, an offset, -N for the last N records of"
-              + " each partition, a time such as 2026-11-21T13:00:00Z,",
+              + " each partition, a time such as 2026-11-21T13:00:00Z or @1795266000000,",
           "or a duration such as 1h30m or 7d for that long ago."
         })
     private @Nullable String where;
