@@ -29,6 +29,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
@@ -96,7 +97,8 @@ final class AuthorizerTraffic implements AutoCloseable {
           .apiKeys()
           .stream()
           .map(api -> ApiKeys.forId(api.apiKey()))
-          .filter(api -> !sent.contains(api))
+          // The APIs of Kafka's controllers are for nodes, which are super users.
+          .filter(api -> api.inScope(ListenerType.BROKER) && !sent.contains(api))
           .collect(Collectors.toSet());
     }
   }
