@@ -153,9 +153,10 @@ class QuestionsTest {
 
     Terminal.Result agreed = typing("y", process);
 
-    assertThat(script.output("topics list")).contains("late").doesNotContain("early");
+    assertThat(script.output("topics list")).contains("late", "early");
     assertThat(agreed.exitCode()).isEqualTo(1);
-    assertThat(agreed.output()).contains("late was created meanwhile");
+    assertThat(agreed.output()).contains("Nothing was done", "late: It is a new topic");
+    script.output("topics delete early late");
   }
 
   @Test

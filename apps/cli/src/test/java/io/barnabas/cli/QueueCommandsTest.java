@@ -408,13 +408,10 @@ class QueueCommandsTest {
           .contains("WINDOW_FULL", "SLOW_RECORD", "offset 0 of busy-1", "client snail");
       assertThat(terminal.errors(1, "groups reset busy --to end")).contains("has members");
       assertThat(terminal.errors(1, "groups delete busy")).contains("has members");
-      List.of(
-              "cluster status",
-              "explain cluster",
-              "explain topic busy",
-              "explain client snail",
-              "events --group busy")
+      List.of("cluster status", "explain topic busy", "explain client snail", "events --group busy")
           .forEach(terminal::output);
+      // The refused writes of another test on this node are a warning for some seconds.
+      terminal.await(0, "explain cluster", "no problem found");
     }
   }
 

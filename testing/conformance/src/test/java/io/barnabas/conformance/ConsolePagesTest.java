@@ -15,6 +15,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.jose4j.json.JsonUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,6 +133,35 @@ class ConsolePagesTest {
     }
   }
 
+  /** An export or a search may fail during a failover, but none may seem complete and be short. */
+  private static void awaitAllRecordsOfLive(ConsoleClient api, int records) throws Exception {
+    Await.until(
+        "an export and a search have all records",
+        120_000,
+        () -> {
+          ConsoleClient.Response export = api.get("/topics/live/records/export");
+          if (export.status() == 200) {
+            assertThat(export.body().lines()).hasSize(records);
+          }
+          ConsoleClient.Response search = api.post("/topics/live/records/search", "{}");
+          boolean hasEnded = search.status() == 200 && search.text("stop").equals("END");
+          if (hasEnded) {
+            assertThat((List<?>) JsonUtil.parseJson(search.body()).get("records")).hasSize(records);
+          }
+          return export.status() == 200 && hasEnded;
+        });
+  }
+
+  @Test
+  void theNodesOwnConnectionsAreListedOnlyOnRequest() throws Exception {
+    browser.open(cluster.page("clients"));
+    browser.awaitText("tbody", "loader");
+    assertThat(browser.texts("tbody").getFirst())
+        .doesNotContain("membership", "barnabas-follow", "barnabas-console");
+    browser.click("Include nodes and tools");
+    browser.awaitText("tbody", "barnabas-console@");
+  }
+
   @Test
   void aFailoverIsSeenLive() throws Exception {
     admin.createTopics(List.of(new NewTopic("live", Map.of(0, List.of(2, 3, 1))))).all().get();
@@ -140,7 +170,9 @@ class ConsolePagesTest {
     String first = ROW.formatted("live", 2);
     browser.awaitText(first, "Leader 0 10 10");
 
+    ConsoleClient api = ConsoleClient.of(cluster.page("").replace("#/", ""));
     browser.click("Kill node 2");
+    awaitAllRecordsOfLive(api, 10);
     browser.awaitText(ROW.formatted("live", 3), "Leader");
     browser.awaitText(first, "Out of ISR");
     browser.awaitText(".cause", "Node 2 has been out of the ISR for");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.security.Users;
 import io.barnabas.world.simulated.fixtures.FreePorts;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -232,6 +233,29 @@ class DialogsTest {
     browser.fits("filter-hint");
     browser.click("n=7");
     browser.awaitText(".progress", "1 match.");
+  }
+
+  @Test
+  void aProducerWhoseWritesAreRefusedIsOnTheClustersPageAndAmongTheClients() throws Exception {
+    create("narrow", 0);
+    set("narrow", "max.message.bytes", "10");
+    Map<String, Object> settings = new HashMap<>(node.login(SecuredNode.SUPER_USER));
+    settings.put("client.id", "membership-service");
+    try (Producer<String, String> refused =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      open("");
+      browser.await(
+          "the clients have a problem",
+          () -> {
+            var _ = refused.send(new ProducerRecord<>("narrow", "too large"));
+            refused.flush();
+            String clients = String.join(" ", browser.texts(".findings + .findings"));
+            return clients.contains("MESSAGE_TOO_LARGE") && !clients.contains("No problems");
+          });
+      browser.fits("refused-writes");
+    }
+    open("clients");
+    browser.awaitText("tbody", "membership-service");
   }
 
   @Test

@@ -353,5 +353,7 @@ class RecordsPageTest {
     browser.awaitText(".replicas", "Remote only");
     String width = "return document.querySelector('.bar .remote').offsetWidth > 0";
     browser.await("the bar has that part", () -> browser.script(width).equals(true));
+    browser.open(console + "/#/");
+    browser.awaitText("[aria-label='Tiered storage']", "Tiered partitions 1");
   }
 }

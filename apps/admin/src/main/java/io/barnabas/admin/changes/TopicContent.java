@@ -58,7 +58,7 @@ record TopicContent(
 
   /** Returns the part of an effect which says that it concerns the topic with this ID. */
   static Part identity(Uuid id) {
-    return Part.of(id.toString(), "The topic was deleted and created again.");
+    return Part.of(id.toString(), "It is a new topic, or was deleted and created again.");
   }
 
   /**
