@@ -14,7 +14,9 @@ final class OwnClients {
   private static final Pattern COMMAND =
       Pattern.compile("barnabas-(cli|acls|tokens|testkit|(apply|startup)-[-\\w]+)");
 
-  private static final Pattern NODE = Pattern.compile("membership|barnabas(-[a-z0-9]+)+");
+  /** The first request on a node's connection has the address of its peer at the end of the ID. */
+  private static final Pattern NODE =
+      Pattern.compile("membership|barnabas-[-a-z0-9]+|(membership|barnabas)-\\S+:[0-9]+");
 
   private OwnClients() {}
 

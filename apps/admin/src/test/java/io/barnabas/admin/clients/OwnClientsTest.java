@@ -18,6 +18,8 @@ class OwnClientsTest {
   @CsvSource({
     "membership, false, false, true",
     "barnabas-forward-slow-2, false, false, true",
+    "membership-127.0.0.1:9093, false, false, true",
+    "barnabas-balancer-2-kafka1.example.com:9092, false, false, true",
     "barnabas-cli, true, false, true",
     "barnabas-apply-17-1799099347000, true, false, true",
     "barnabas-console@10.0.0.8, true, true, true",
