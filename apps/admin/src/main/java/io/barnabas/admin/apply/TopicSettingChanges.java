@@ -3,6 +3,7 @@ package io.barnabas.admin.apply;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.apply.Change.Action;
 import io.barnabas.admin.apply.Step.Planned;
+import io.barnabas.admin.changes.Effect;
 import io.barnabas.admin.changes.SettingWarnings;
 import io.barnabas.admin.changes.SettingsChange;
 import io.barnabas.admin.config.ResourceSettings;
@@ -140,11 +141,21 @@ final class TopicSettingChanges {
     var settings = TopicSettingView.ofTopics(admin, namesOf(wanted));
     LiveTopics.requireSame(admin, wanted.stream().map(Difference::live).toList());
     for (Previewed each : batch) {
-      SettingsChange.requireUnchanged(
-          settings.await(each.change().topic()), each.change().changes());
+      Difference difference = each.difference();
+      List<TopicSettingView> now = settings.await(each.change().topic());
+      SettingsChange.requireUnchanged(now, each.change().changes());
+      // Only the losses are compared, because earlier steps of the plan may change the warnings.
+      SettingsChange again =
+          SettingsChange.of(
+              admin, draft.reports(), difference.live(), now, difference.set(), difference.unset());
+      lossesOf(again).requireCoveredBy(lossesOf(each.change()));
     }
     var results = send(wanted, false);
     return each -> Blocking.await(results, each.difference().resource());
+  }
+
+  private static Effect lossesOf(SettingsChange change) {
+    return new Effect(change.lossParts().stream().map(it -> it.about(change.topic())).toList());
   }
 
   private static List<String> namesOf(List<Difference> batch) {

@@ -405,6 +405,24 @@ class ApplyTest {
   }
 
   @Test
+  void aHarmlessPlanStopsIfAnotherSettingHasMadeItDeleteRecords() {
+    ApplyRun.run(
+        13,
+        1,
+        run -> {
+          run.apply("topics: {t: {config: {cleanup.policy: compact}}}");
+          String yaml = "topics: {t: {config: {cleanup.policy: compact, retention.ms: 1h}}}";
+          Plan harmless = run.withPlan(yaml, plan -> plan);
+
+          ResourceSettings settings = ResourceSettings.ofTopic("t");
+          settings.alter(run.admin(), Map.of("cleanup.policy", "delete"), List.of());
+          assertThatThrownBy(() -> harmless.execute(false, _ -> {}))
+              .hasMessageContaining("t: Records older than 1 h are deleted");
+          assertThat(settings.ownValues(run.admin())).doesNotContainKey("retention.ms");
+        });
+  }
+
+  @Test
   void passwordsAreReplacedOnlyOnRequestAndNeverShown() {
     ApplyRun.run(
         14,
