@@ -68,9 +68,9 @@ public record PluginSettings(List<NamedClass> classes) {
           .ofList("plugin.path", "")
           .doc(
               LOW,
-              "The directories with the jars of plug-ins and their libraries, which may also be in"
-                  + " subdirectories. Empty means the directory plugins beside the installation's"
-                  + " lib.");
+              "The directories of plug-ins. Each subdirectory is one plug-in, with its jars,"
+                  + " libraries and configuration files. Empty means the directory plugins beside"
+                  + " the installation's lib.");
 
   public static final Setting<Integer> TIMEOUT_MS =
       DECLARE
