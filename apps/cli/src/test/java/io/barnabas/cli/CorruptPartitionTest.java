@@ -113,22 +113,29 @@ class CorruptPartitionTest {
   }
 
   @Test
-  void theAdviceForTheRegistrysTopicNamesItsProtection() throws Exception {
+  void oneCommandGivesUpTheNewestSchemaAndItsIdIsNotUsedAgain(@TempDir Path files)
+      throws Exception {
     Map<String, String> registry =
         Map.of("schema.registry.listener", "http://127.0.0.1:" + FreePorts.one());
+    Path kept = Files.writeString(files.resolve("kept.avsc"), "\"int\"");
+    Path lost = Files.writeString(files.resolve("lost.avsc"), "\"long\"");
     try (ServedNode node = ServedNode.start(data, registry)) {
-      node.terminal().output("schemas compatibility --set full");
+      node.terminal().output("schemas register users " + kept);
+      assertThat(node.terminal().output("schemas register payments " + lost)).contains("ID 2");
     }
-    Utils.delete(data.resolve("_schemas-0").toFile());
+    Path segment = data.resolve("_schemas-0").resolve("0".repeat(20) + ".log");
+    String content = Files.readString(segment, ISO_8859_1);
+    Files.writeString(segment, content.replace("payments", "Payments"), ISO_8859_1);
+
     try (ServedNode node = ServedNode.start(data, registry)) {
       Terminal terminal = node.terminal();
-      String setting = "schema.registry.protection.enable=false";
       String elect = "cluster elect-unclean _schemas:0";
-      terminal.await(3, "cluster status", elect, setting);
-      assertThat(terminal.output(elect + " --dry-run")).contains("would be refused", setting);
-      assertThat(terminal.errors(1, elect)).contains(setting);
-      terminal.output("topics config set _schemas " + setting);
+      terminal.await(3, "cluster status", elect, "skips 20,000 IDs");
+      terminal.await(0, elect + " --dry-run", "The election takes node 1, and loses at most");
       assertThat(terminal.output(elect)).contains("has a leader now");
+      terminal.await(0, "cluster status", "All partitions have a leader");
+      assertThat(terminal.output("schemas register refunds " + lost))
+          .containsPattern("ID 20\\d{3}");
     }
   }
 

@@ -27,10 +27,7 @@ public final class UncleanElectionAdvice {
           "As a last resort, end the wait of %s with an unclean election.".formatted(id)
               + " With --dry-run, it only shows what would be lost.";
       if (id.topic().equals(SchemasProtection.TOPIC)) {
-        text +=
-            (" If no replica has a log left, the registry may give out lost IDs again, and the"
-                    + " election needs the topic setting %s=false. Unset that afterwards.")
-                .formatted(SchemasProtection.SETTING);
+        text += " The registry then skips 20,000 IDs. Import the lost schemas with their IDs.";
       }
       if (steps.size() == MAX_PARTITIONS - 1 && partitions.size() > MAX_PARTITIONS) {
         text +=

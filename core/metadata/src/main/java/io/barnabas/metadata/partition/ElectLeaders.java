@@ -131,7 +131,7 @@ public record ElectLeaders(
               partition + " had a leader while its replicas were compared. Retry the request"));
     }
     Optional<String> refusal =
-        type == ElectionType.UNCLEAN && !mayGiveUpSchemas(image, choice)
+        type == ElectionType.UNCLEAN && !mayGiveUpSchemas(image)
             ? SchemasProtection.refusal(image, topic.get(), "An unclean election")
             : Optional.empty();
     if (refusal.isPresent()) {
@@ -149,11 +149,10 @@ public record ElectLeaders(
 
   /**
    * Whether this request may elect a leader of {@code _schemas} uncleanly. It must name the
-   * partition. The registry then skips IDs, for which it needs a log with the highest remaining ID,
-   * and metadata that records the election.
+   * partition, and the metadata must record the election, because the registry then skips IDs.
    */
-  private boolean mayGiveUpSchemas(ClusterImage image, Optional<Choice> choice) {
-    return partitions.isPresent() && choice.isPresent() && ReleaseLevels.hasReplicaHealth(image);
+  private boolean mayGiveUpSchemas(ClusterImage image) {
+    return partitions.isPresent() && ReleaseLevels.hasReplicaHealth(image);
   }
 
   private Causes trigger() {

@@ -27,7 +27,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A standalone node cannot read one of the three batches of a topic that holds its own state. */
+/** A single node cannot read one of the three batches of a topic that holds its own state. */
 class InternalTopicLossTest {
   private static final int BATCHES = 3;
 
