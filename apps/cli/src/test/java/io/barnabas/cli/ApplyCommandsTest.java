@@ -190,19 +190,22 @@ class ApplyCommandsTest {
       String options = preview.output().substring(preview.output().indexOf("--plan")).strip();
       assertThat(root.output("apply %s %s".formatted(file, options)))
           .endsWith("Made 9 changes. The cluster matches the file.\n");
+      assertReaderCannotGuessPasswords(node);
+    }
+  }
 
-      Properties client = new Properties();
-      client.put("bootstrap.servers", node.address());
-      client.put("security.protocol", "SASL_PLAINTEXT");
-      client.put("sasl.mechanism", "SCRAM-SHA-512");
-      client.put(
-          "sasl.jaas.config",
-          ScramLoginModule.class.getName() + " required username=ci password=reads;");
-      try (Reports reports = new Reports(client)) {
-        var guess = new PasswordsQuery("SCRAM-SHA-512", List.of("root"), Map.of());
-        assertThatThrownBy(reports.askAny(guess)::firstOrThrow)
-            .isInstanceOf(ClusterAuthorizationException.class);
-      }
+  private static void assertReaderCannotGuessPasswords(ServedNode node) {
+    Properties client = new Properties();
+    client.put("bootstrap.servers", node.address());
+    client.put("security.protocol", "SASL_PLAINTEXT");
+    client.put("sasl.mechanism", "SCRAM-SHA-512");
+    client.put(
+        "sasl.jaas.config",
+        ScramLoginModule.class.getName() + " required username=ci password=reads;");
+    try (Reports reports = new Reports(client)) {
+      var guess = new PasswordsQuery("SCRAM-SHA-512", List.of("root"), Map.of());
+      assertThatThrownBy(reports.askAny(guess)::firstOrThrow)
+          .isInstanceOf(ClusterAuthorizationException.class);
     }
   }
 

@@ -110,7 +110,7 @@ public final class ApplyCommand extends ClientCommand {
   /** Applies a declaration without any option, and passes on each line of the plan. */
   public static void applyWithDefaults(
       ClientFactory cluster, Declaration declaration, Consumer<String> lines) {
-    try (Admin admin = cluster.admin(Acls.CLIENT_ID);
+    try (Admin admin = cluster.bulkAdmin(Acls.CLIENT_ID);
         Reports reports = cluster.reports(uniqueClientId(CLIENT_ID_PREFIX))) {
       applyWithDefaults(admin, reports, declaration, lines);
     }
@@ -150,7 +150,7 @@ public final class ApplyCommand extends ClientCommand {
             line -> showProgress(out, line),
             line -> out.progress("  " + line));
     Declaration declaration = DeclarationFile.read(file, ownedPrefixes, _ -> {});
-    try (Admin admin = cluster.admin(Acls.CLIENT_ID);
+    try (Admin admin = cluster.bulkAdmin(Acls.CLIENT_ID);
         Reports reports = cluster.reports(uniqueClientId(CLIENT_ID_PREFIX))) {
       Plan plan = Plan.of(admin, reports, declaration, options);
       if (previewed != null) {

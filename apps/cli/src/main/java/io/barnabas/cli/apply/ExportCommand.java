@@ -42,7 +42,7 @@ public final class ExportCommand extends ClientCommand {
   @Override
   protected void run(ClientFactory cluster, Output out) {
     Set<Section> sections = only.isEmpty() ? EnumSet.allOf(Section.class) : EnumSet.copyOf(only);
-    try (Admin admin = cluster.admin(Acls.CLIENT_ID);
+    try (Admin admin = cluster.bulkAdmin(Acls.CLIENT_ID);
         Reports reports = cluster.reports()) {
       Export export =
           Export.of(

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -164,6 +165,18 @@ public final class ClientFactory {
   /** Creates an admin client with the given {@code client.id}. The caller must close it. */
   public Admin admin(String clientId) {
     Properties config = adminConfig();
+    config.put("client.id", clientId);
+    return admin(config);
+  }
+
+  /**
+   * Creates an admin client with Kafka's own time limits, unless the settings file has others. A
+   * request for hundreds of topics can outlast the short limits of the other commands.
+   */
+  public Admin bulkAdmin(String clientId) {
+    boolean hasLimits =
+        Stream.of(REQUEST_LIMIT, CALL_LIMIT).anyMatch(file().settings()::containsKey);
+    Properties config = hasLimits ? adminConfig() : config();
     config.put("client.id", clientId);
     return admin(config);
   }
