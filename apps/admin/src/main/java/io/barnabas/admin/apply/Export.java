@@ -1,6 +1,7 @@
 package io.barnabas.admin.apply;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.UserNames;
 import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.Quotas;
@@ -12,7 +13,6 @@ import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.security.Acl;
 import io.barnabas.admin.security.AclRules;
 import io.barnabas.admin.security.Acls;
-import io.barnabas.admin.security.Principals;
 import io.barnabas.admin.security.Users;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.admin.units.SettingUnits;
@@ -206,7 +206,7 @@ public final class Export {
       if (!isSelected(name)) {
         continue;
       }
-      if (Principals.userNameDefect(user.user()).isPresent()) {
+      if (UserNames.defect(user.user()).isPresent()) {
         omissions.add(Omissions.DEFECTIVE, "the user " + VisibleText.show(user.user()));
       } else {
         fieldsOf(users, name);

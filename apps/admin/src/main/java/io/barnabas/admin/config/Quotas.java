@@ -2,8 +2,8 @@ package io.barnabas.admin.config;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.UserNames;
 import io.barnabas.admin.VisibleText;
-import io.barnabas.admin.security.Principals;
 import io.barnabas.admin.units.Sizes;
 import io.barnabas.metadata.security.HostPatterns;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
     Function<String, Optional<String>> part =
         type -> Optional.ofNullable(entity.entries().get(type));
     return part.apply(ClientQuotaEntity.USER)
-        .flatMap(Principals::userNameDefect)
+        .flatMap(UserNames::defect)
         .or(() ->
             part.apply(ClientQuotaEntity.CLIENT_ID)
                 .flatMap(id -> VisibleText.defect("client ID", id)))

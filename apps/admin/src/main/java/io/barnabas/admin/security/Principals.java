@@ -1,6 +1,7 @@
 package io.barnabas.admin.security;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.UserNames;
 import io.barnabas.admin.VisibleText;
 import java.util.Optional;
 
@@ -32,18 +33,8 @@ public final class Principals {
    * @throws InvalidArgumentException if the name begins with User:, or has invisible characters
    */
   public static String parseUserName(String typed) {
-    refuse(userNameDefect(typed));
+    refuse(UserNames.defect(typed));
     return typed;
-  }
-
-  /** Says why {@link #parseUserName} refuses a name; empty if it accepts it. */
-  public static Optional<String> userNameDefect(String name) {
-    if (name.startsWith(USER)) {
-      return Optional.of(
-          "'%s' is a principal, but this takes a user's name. Write %s."
-              .formatted(name, VisibleText.show(name.substring(USER.length()))));
-    }
-    return nameDefect(name);
   }
 
   /** Says why {@link #parse} refuses a principal; empty if it accepts it. */
@@ -53,7 +44,7 @@ public final class Principals {
     String name = principal.substring(nameStart);
     boolean isMisspelledUser = !type.equals(USER) && type.equalsIgnoreCase(USER);
     if (type.matches("[A-Z][A-Za-z0-9_-]*:") && !isMisspelledUser) {
-      return nameDefect(name);
+      return UserNames.defectInPrincipal(name);
     }
     return VisibleText.defect("principal", principal)
         .or(() ->
@@ -61,12 +52,6 @@ public final class Principals {
                 ("'%s' is ambiguous, because the text before a colon is a principal's type."
                         + " For a user, write User:%s.")
                     .formatted(principal, isMisspelledUser ? name : principal)));
-  }
-
-  private static Optional<String> nameDefect(String name) {
-    return name.isEmpty()
-        ? Optional.of("The user name is empty.")
-        : VisibleText.defect("user name", name);
   }
 
   static void refuse(Optional<String> defect) {

@@ -2,6 +2,7 @@ package io.barnabas.admin.security;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.UserNames;
 import io.barnabas.admin.VisibleText;
 import io.barnabas.reports.json.Json;
 import java.util.Comparator;
@@ -64,7 +65,7 @@ public final class Users {
     if (password.isEmpty()) {
       throw new AdminException("The password must not be empty.");
     }
-    Optional<String> defect = Principals.userNameDefect(user);
+    Optional<String> defect = UserNames.defect(user);
     // A user that another tool has created with such a name can still get a new password.
     if (defect.isPresent() && (user.isEmpty() || credentials(admin, user).isEmpty())) {
       Principals.refuse(defect);
