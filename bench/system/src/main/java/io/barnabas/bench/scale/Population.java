@@ -25,6 +25,10 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -45,8 +49,9 @@ final class Population {
   private static final int WRITE_LIMIT_MS = 60_000;
   private static final int ADMIN_LIMIT_MS = 600_000;
 
-  /** The last version that names topics, and so needs no look-up of their IDs. */
+  // These are the last versions that name topics, and so need no look-up of their IDs.
   private static final int PRODUCE_VERSION = 12;
+  private static final int COMMIT_VERSION = 9;
 
   private Population() {}
 
@@ -96,18 +101,41 @@ final class Population {
             AclPermissionType.ALLOW));
   }
 
-  /** Gives each topic a group that has an offset in it. */
-  static void createGroups(Admin admin, int count) throws ExecutionException, InterruptedException {
-    for (List<Integer> batch : batches(IntStream.range(0, count).boxed().toList())) {
-      List<KafkaFuture<Void>> commits = new ArrayList<>();
-      for (int number : batch) {
-        commits.add(
-            commit(admin, "group-" + number, List.of(new TopicPartition(topic(number), 0))));
-      }
-      for (KafkaFuture<Void> commit : commits) {
-        commit.get();
+  /**
+   * Gives each topic a group that has an offset in it. Kafka's client would wait for an fsync after
+   * each group, so this sends many commits before it reads their responses.
+   */
+  static void createGroups(Admin admin, BrokerProcess node, int count)
+      throws IOException, ExecutionException, InterruptedException {
+    // These two calls have the node create and load all its coordinators.
+    commit(admin, group(0), List.of(new TopicPartition(topic(0), 0))).get();
+    admin.listGroups().all().get();
+    try (RawClient client = RawClient.connect(node.address())) {
+      for (List<Integer> batch : batches(IntStream.range(1, count).boxed().toList())) {
+        List<Integer> sent = new ArrayList<>();
+        for (int number : batch) {
+          sent.add(client.send(ApiKeys.OFFSET_COMMIT, COMMIT_VERSION, firstCommit(number)));
+        }
+        for (int id : sent) {
+          var response =
+              (OffsetCommitResponseData) client.receive(ApiKeys.OFFSET_COMMIT, COMMIT_VERSION, id);
+          Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode())
+              .maybeThrow();
+        }
       }
     }
+  }
+
+  private static String group(int number) {
+    return "group-" + number;
+  }
+
+  private static OffsetCommitRequestData firstCommit(int number) {
+    var topic =
+        new OffsetCommitRequestTopic()
+            .setName(topic(number))
+            .setPartitions(List.of(new OffsetCommitRequestPartition()));
+    return new OffsetCommitRequestData().setGroupId(group(number)).setTopics(List.of(topic));
   }
 
   static KafkaFuture<Void> commit(Admin admin, String group, List<TopicPartition> partitions) {

@@ -119,7 +119,7 @@ public final class ScaleMeasure implements FreshMeasure {
         watch.prepare("create the topics", () -> Population.createTopics(admin, topics));
         watch.prepare("first writes", () -> Population.writeToAll(watch.nodes(), partitions));
         watch.prepare("create the ACLs", () -> Population.createAcls(admin, size));
-        watch.prepare("create the groups", () -> Population.createGroups(admin, size));
+        watch.prepare("create the groups", () -> Population.createGroups(admin, node, size));
         restarts(watch, node, partitions);
         for (String command : COMMANDS_OF_ONE_NODE) {
           watch.command(command);
