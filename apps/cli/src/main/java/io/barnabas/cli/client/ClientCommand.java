@@ -37,10 +37,8 @@ public abstract class ClientCommand implements Callable<Integer> {
   @Override
   public final Integer call() {
     Output out = new Output(System.out, json);
-    try (WorkNotice notice = new WorkNotice()) {
-      if (!waitsForInput()) {
-        notice.startOnTerminal(out);
-      }
+    Runnable endNotices = waitsForInput() ? () -> {} : WorkNotice.startOnTerminal(out);
+    try {
       cluster.file().warnings().forEach(out::warn);
       run(cluster, out);
     } catch (TimeoutException | AdminException e) {
@@ -49,6 +47,7 @@ public abstract class ClientCommand implements Callable<Integer> {
       cluster.failedHandshakes().forEach(out::warn);
       throw e;
     } finally {
+      endNotices.run();
       out.flush();
     }
     return exitCode();

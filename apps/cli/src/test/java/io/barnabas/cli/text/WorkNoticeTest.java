@@ -3,6 +3,8 @@ package io.barnabas.cli.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.Signal;
+import io.barnabas.world.real.RealWorld;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -11,9 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WorkNoticeTest {
+  private final Signal ended = new Signal(RealWorld.create());
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final WorkNotice notice =
-      new WorkNotice(new PrintStream(err, true, UTF_8), Duration.ZERO);
+      new WorkNotice(ended, new PrintStream(err, true, UTF_8), Duration.ZERO);
   private final Output out = new Output(OutputStream.nullOutputStream(), false);
 
   private List<String> notices() {
@@ -34,7 +37,7 @@ class WorkNoticeTest {
 
   @Test
   void aCommandThatHasEndedGetsNone() {
-    notice.close();
+    ended.close();
     notice.repeatUntil(out::hasPrinted);
 
     assertThat(notices()).isEmpty();
