@@ -3,7 +3,6 @@ package io.barnabas.log.compaction;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.partition.CleaningAbortedException;
-import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.segment.AbortedTransaction;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
@@ -40,6 +39,12 @@ final class TransactionOutcomes {
    */
   private record Part(long firstOffset, long baseOffset, int number, @Nullable Part before) {}
 
+  private record Offsets(long from, long toExclusive) {
+    boolean contains(long offset) {
+      return from <= offset && offset < toExclusive;
+    }
+  }
+
   /** The numbers of the aborted transactions, by the base offsets of their segments. */
   private final Map<Long, BitSet> aborted = new HashMap<>();
 
@@ -47,7 +52,7 @@ final class TransactionOutcomes {
    * The offsets of the transactions whose commit marker was lost, by producer ID. Each shares its
    * number with the producer's next transaction, which was aborted.
    */
-  private final Map<Long, List<OffsetRange>> committedWithoutMarker = new HashMap<>();
+  private final Map<Long, List<Offsets>> committedWithoutMarker = new HashMap<>();
 
   private final Map<Long, Part> open = new HashMap<>();
   private final AbortLookup aborts;
@@ -108,11 +113,8 @@ final class TransactionOutcomes {
     BitSet numbers = aborted.get(baseOffset);
     return numbers != null
         && numbers.get(number)
-        && OffsetRange.firstEndingAbove(
-                committedWithoutMarker.getOrDefault(batch.producerId(), List.of()),
-                batch.baseOffset())
-            .filter(range -> range.fromOffset() <= batch.baseOffset())
-            .isEmpty();
+        && committedWithoutMarker.getOrDefault(batch.producerId(), List.of()).stream()
+            .noneMatch(offsets -> offsets.contains(batch.baseOffset()));
   }
 
   private void recordBatch(Segment segment, BatchCursor batch)
@@ -134,7 +136,7 @@ final class TransactionOutcomes {
         if (entry != null && entry.firstOffset() > last.firstOffset) {
           committedWithoutMarker
               .computeIfAbsent(producerId, _ -> new ArrayList<>())
-              .add(new OffsetRange(last.firstOffset, entry.firstOffset()));
+              .add(new Offsets(last.firstOffset, entry.firstOffset()));
         }
       }
     } else if (baseOffset < endOffset && (last == null || last.baseOffset != baseOffset)) {
