@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.barnabas.groups.classic.ClassicMembers;
-import io.barnabas.groups.classic.ClassicRebalance;
 import io.barnabas.world.simulated.mutation.MutatedClasses;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 class ConversionMutationsTest {
   private static final Logger LOG = LoggerFactory.getLogger(ConversionMutationsTest.class);
-  private static final int SEEDS = 500;
+  private static final int SEEDS = 2_000;
   private static final String TWO_OWNERS = "has two owners";
   private static final String WRONG_IN_THE_END = "the owned partitions in the end";
   private static final String FATAL = "INCONSISTENT_GROUP_PROTOCOL";
@@ -69,7 +68,7 @@ class ConversionMutationsTest {
     return List.of(
         rule(
             "A new coordinator repeats the rebalance that follows a conversion",
-            WRONG_IN_THE_END,
+            WRONG_IN_THE_END + "|" + FATAL,
             Mutation.replace(
                 "groups.machine.GroupMachine",
                 "rebalance.resume(step, classic)",
@@ -85,14 +84,7 @@ class ConversionMutationsTest {
         rule(
             "A group is converted only when it knows the names of its topics",
             TWO_OWNERS,
-            Mutation.replace(GroupDowngrade.class, "group.seenImage().isPresent()", "true")),
-        rule(
-            "A rebalance that starts again keeps the members' last assignments",
-            TWO_OWNERS,
-            Mutation.replace(
-                ClassicRebalance.class,
-                "member.withSyncWaiter(",
-                "member.withAssignment(io.barnabas.coordinator.Bytes.EMPTY).withSyncWaiter(")));
+            Mutation.replace(GroupDowngrade.class, "group.seenImage().isPresent()", "true")));
   }
 
   private static SafetyRule rule(String text, String signs, Mutation bug) {

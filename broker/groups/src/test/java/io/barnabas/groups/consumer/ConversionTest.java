@@ -253,4 +253,34 @@ class ConversionTest {
     assertThat(paused.heartbeat(image, false)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     turn(paused);
   }
+
+  // --- logs in which compaction has removed some tombstones
+
+  @Test
+  void theLastTombstoneDeletesAGroupWithoutTheOthers() {
+    modern(null);
+    driver.store(driver.consumers(GROUP).tombstones().getLast());
+    driver.failOver();
+    assertThat(driver.state().group(GROUP)).isEmpty();
+  }
+
+  @Test
+  void aRecordOfAConsumerGroupReplacesAClassicGroupWithoutItsTombstone() {
+    run(classic("1", null, EAGER));
+    driver.store(ConsumerRecords.FORMAT.groupEpochRecord(ConsumerGroup.empty(GROUP).withEpoch(7)));
+    driver.failOver();
+    assertThat(driver.consumers(GROUP).epoch()).isEqualTo(7);
+    assertThat(driver.consumers(GROUP).members()).isEmpty();
+  }
+
+  // --- timers
+
+  @Test
+  void aClassicMemberKeepsItsOwnSessionTimeoutUnderANewCoordinator() {
+    run(classic("1", null, EAGER));
+    modern(null);
+    driver.failOver();
+    driver.advance(Commands.SESSION_MS);
+    assertThat(driver.consumers(GROUP).members()).containsOnlyKeys("n");
+  }
 }
