@@ -46,7 +46,7 @@ final class RealNetwork implements Network {
                 .map(address -> new InetSocketAddress(address, remote.getPort()))
                 .toList()
             : List.of(remote);
-    SocketChannel channel = StaggeredConnect.toAnyOf(targets, timeoutNanos);
+    SocketChannel channel = RealConnector.toAnyOf(targets, timeoutNanos);
     try {
       return new RealConnection(channel);
     } catch (IOException | RuntimeException e) {

@@ -166,14 +166,14 @@ class RealNetworkTest {
       var refusingAddress = (InetSocketAddress) refusing.getLocalAddress();
       List<InetSocketAddress> all =
           List.of(refusingAddress, silentAddress, listener.localAddress());
-      try (SocketChannel connected = StaggeredConnect.toAnyOf(all, 60 * SECOND_NANOS)) {
+      try (SocketChannel connected = RealConnector.toAnyOf(all, 60 * SECOND_NANOS)) {
         assertThat(connected.getRemoteAddress()).isEqualTo(listener.localAddress());
         assertThat(connected.isBlocking()).isTrue();
       }
       List<InetSocketAddress> down = all.subList(0, 2);
-      assertThatThrownBy(() -> StaggeredConnect.toAnyOf(down, SECOND_NANOS / 10))
+      assertThatThrownBy(() -> RealConnector.toAnyOf(down, SECOND_NANOS / 10))
           .isInstanceOf(ConnectException.class);
-      assertThatThrownBy(() -> StaggeredConnect.toAnyOf(down.reversed(), SECOND_NANOS / 10))
+      assertThatThrownBy(() -> RealConnector.toAnyOf(down.reversed(), SECOND_NANOS / 10))
           .isInstanceOf(SocketTimeoutException.class);
     }
   }

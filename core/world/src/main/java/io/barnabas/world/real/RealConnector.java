@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * next one begins when an earlier one has failed or is slow. So an address that is down neither
  * hides the others nor uses up the timeout.
  */
-final class StaggeredConnect {
+final class RealConnector {
   /** How long an attempt runs alone, unless the timeout is too short for that. */
   private static final long HEAD_START_NANOS = MILLISECONDS.toNanos(250);
 
@@ -31,7 +31,7 @@ final class StaggeredConnect {
   /** The failed attempts, by the index of their address. */
   private final TreeMap<Integer, IOException> failures = new TreeMap<>();
 
-  private StaggeredConnect(List<InetSocketAddress> targets) {
+  private RealConnector(List<InetSocketAddress> targets) {
     this.targets = targets;
   }
 
@@ -41,7 +41,7 @@ final class StaggeredConnect {
    */
   static SocketChannel toAnyOf(List<InetSocketAddress> targets, long timeoutNanos)
       throws IOException {
-    StaggeredConnect attempts = new StaggeredConnect(targets);
+    RealConnector attempts = new RealConnector(targets);
     try {
       SocketChannel connected = attempts.awaitFirst(timeoutNanos);
       // This is possible only now, because the selector is closed.
