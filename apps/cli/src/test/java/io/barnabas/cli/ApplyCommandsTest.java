@@ -140,20 +140,7 @@ class ApplyCommandsTest {
     try (ServedNode node = ServedNode.start(directory.resolve("data"), settings)) {
       Terminal root = as(node, "root", "secret");
       Terminal reader = as(node, "ci", "reads");
-      write("old.txt", "old");
-      write("ci.txt", "reads");
-      String setup =
-          """
-          topics: {kept: {partitions: 1}, gone: }
-          users:
-            old: {password: {file: old.txt}}
-            ci:
-              password: {file: ci.txt}
-              acls:
-                - {allow: [describe, describe-configs], topic: "*"}
-                - {allow: [describe, describe-configs], cluster: true}
-          """;
-      root.output("apply " + write("setup.yaml", setup));
+      createTopicsAndReader(root);
       String change =
           """
           topics:
@@ -192,6 +179,23 @@ class ApplyCommandsTest {
           .endsWith("Made 9 changes. The cluster matches the file.\n");
       assertReaderCannotGuessPasswords(node);
     }
+  }
+
+  private void createTopicsAndReader(Terminal root) throws IOException {
+    write("old.txt", "old");
+    write("ci.txt", "reads");
+    String setup =
+        """
+        topics: {kept: {partitions: 1}, gone: }
+        users:
+          old: {password: {file: old.txt}}
+          ci:
+            password: {file: ci.txt}
+            acls:
+              - {allow: [describe, describe-configs], topic: "*"}
+              - {allow: [describe, describe-configs], cluster: true}
+        """;
+    root.output("apply " + write("setup.yaml", setup));
   }
 
   private static void assertReaderCannotGuessPasswords(ServedNode node) {

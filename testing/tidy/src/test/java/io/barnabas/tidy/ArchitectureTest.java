@@ -332,7 +332,9 @@ class ArchitectureTest {
                 .map(Compiled::topLevelName))
         .containsOnly("metadata.LegacyRecoveryCodec", "control.DirectoryAssignments");
     // The compiler inlines this constant. Only an election adds it, and only the codec infers from
-    // it.
+    // it that an election was unclean. The registry reads that from its field, and uses the
+    // constant
+    // only for the size of its gap in the IDs.
     List<String> knowingTheSkip = new ArrayList<>();
     for (Path file : Sources.javaFiles()) {
       if (Sources.name(file).contains("/src/main/")
@@ -340,7 +342,8 @@ class ArchitectureTest {
         knowingTheSkip.add(file.getFileName().toString());
       }
     }
-    assertThat(knowingTheSkip).containsOnly("LegacyRecoveryCodec.java", "PartitionChange.java");
+    assertThat(knowingTheSkip)
+        .containsOnly("LegacyRecoveryCodec.java", "PartitionChange.java", "WriteGuard.java");
   }
 
   private static boolean usesRawTags(JavaClass type) {
