@@ -7,6 +7,7 @@ import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.metadata.recovery.ReplicaState;
+import io.barnabas.metadata.settings.SchemasProtection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -235,10 +236,13 @@ public final class PartitionChange {
     withOlderFiles.remove(broker);
     setIsr(List.of(broker));
     mayLoseRecords = true;
-    int last = Math.max(before.leaderEpoch(), epoch);
-    lastLeaderEpoch =
-        (int) Math.min((long) last + PartitionImage.SKIPPED_EPOCHS, Integer.MAX_VALUE - 1);
+    skipEpochsAfter(Math.max(before.leaderEpoch(), epoch));
     return forceNewLeaderEpoch();
+  }
+
+  private void skipEpochsAfter(int epoch) {
+    long skipped = Math.min((long) epoch + PartitionImage.SKIPPED_EPOCHS, Integer.MAX_VALUE - 1);
+    lastLeaderEpoch = Math.max(lastLeaderEpoch, (int) skipped);
   }
 
   /**
@@ -331,6 +335,10 @@ public final class PartitionChange {
               .or(() -> firstReplica(broker -> eligible.contains(broker) && isOnline(broker)))
               .or(() -> firstReplica(this::isOnline));
       mayLoseRecords |= other.isPresent();
+      if (other.isPresent() && topic.name().equals(SchemasProtection.TOPIC)) {
+        // The registry skips schema IDs in proportion to the skipped epochs.
+        skipEpochsAfter(before.leaderEpoch());
+      }
     }
     return other
         .map(leader -> new Result(leader, List.of(leader), elrFor(List.of(leader))))

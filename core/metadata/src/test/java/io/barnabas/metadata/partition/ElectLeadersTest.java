@@ -10,6 +10,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.Partitions;
 import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
 import io.barnabas.metadata.partition.ElectLeaders.Result;
+import io.barnabas.metadata.settings.SchemasProtection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,29 @@ class ElectLeadersTest {
       assertThat(decision.records()).hasSize(error == Errors.NONE ? 1 : 0);
       assertThat(Partitions.show(image.apply(decision.records()))).isEqualTo(after);
     }
+  }
+
+  /** The registry derives the number of IDs that it skips from the jump of the leader epoch. */
+  @Test
+  void anUncleanElectionOfTheSchemasSkipsEpochsEvenIfNoLogWasCompared() {
+    ClusterImage words = Partitions.cluster("faaa", "12 isr 1 led by -", Map.of());
+    PartitionImage before = Partitions.of(words);
+    Uuid id = new Uuid(7, 7);
+    ClusterImage image =
+        words.apply(
+            List.of(
+                new MetadataRecord.TopicCreated(SchemasProtection.TOPIC, id),
+                new MetadataRecord.PartitionAdded(id, 0, before)));
+    List<TopicPartition> named = List.of(new TopicPartition(SchemasProtection.TOPIC, 0));
+
+    Decision<List<Result>> decision =
+        new ElectLeaders(ElectionType.UNCLEAN, Optional.of(named), Optional.empty())
+            .decide(image, 0);
+
+    PartitionImage after = image.apply(decision.records()).partition(id, 0).orElseThrow();
+    assertThat(after.leader()).isEqualTo(2);
+    assertThat(after.leaderEpoch())
+        .isGreaterThan(before.leaderEpoch() + PartitionImage.SKIPPED_EPOCHS);
   }
 
   @Test
