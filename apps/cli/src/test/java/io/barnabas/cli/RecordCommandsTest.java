@@ -255,6 +255,22 @@ class RecordCommandsTest {
   }
 
   @Test
+  void aTrimEmptiesNoPartitionThatEndsBeforeItsOffset() throws Exception {
+    terminal.output("topics create uneven -p 3");
+    terminal.output("produce uneven --partition 0 " + file("long\n".repeat(6)));
+    terminal.output("produce uneven --partition 1 " + file("short\n"));
+
+    assertThat(terminal.errors(1, "topics trim uneven --before 5 --execute"))
+        .contains("uneven-1 ends at offset 1", "as in uneven:0,2.");
+    assertThat(terminal.output("consume uneven")).hasLineCount(7);
+
+    // The third partition is shorter too, but has nothing to lose.
+    terminal.output("topics trim uneven:0,2 --before 5 --execute");
+    assertThat(terminal.output("consume uneven").lines())
+        .containsExactlyInAnyOrder("long", "short");
+  }
+
+  @Test
   void aResetRefusesATimestampAndSaysWhatItSkipsAndRepeats() throws Exception {
     terminal.output("topics create replayed -p 1 -c retention.ms=-1");
     String line = "{\"value\":\"v\",\"timestamp\":1795266000000}\n";

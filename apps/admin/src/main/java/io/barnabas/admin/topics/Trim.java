@@ -57,6 +57,22 @@ public record Trim(boolean isExecuted, List<OffsetTarget> partitions) {
     }
   }
 
+  /**
+   * Throws if a partition ends before the offset, and would therefore lose even its newest records.
+   * It is for callers that delete without a confirmed preview, where the offset may have been meant
+   * for another partition.
+   */
+  public void requireReachedByAll(long offset) {
+    for (OffsetTarget each : partitions) {
+      if (offset > each.end() && each.start() < each.end()) {
+        throw new AdminException(
+            ("%s ends at offset %s and would lose all its records, so nothing is deleted. Name the"
+                    + " partitions to trim, as in %s:0,2.")
+                .formatted(each.id(), each.end(), each.id().topic()));
+      }
+    }
+  }
+
   /** Deletes the records. A failure names each partition that was not trimmed. */
   public Trim execute(Admin admin) {
     Map<TopicPartition, RecordsToDelete> asked = new HashMap<>();

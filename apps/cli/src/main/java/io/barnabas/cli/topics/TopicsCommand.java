@@ -324,7 +324,11 @@ public final class TopicsCommand extends CommandGroup {
             "'%s' could mean minutes or months: write minutes as in 6m, and months as in 180d."
                 .formatted(before));
       }
-      Trim plan = Trim.plan(admin, topics, LogPosition.parse(before), force);
+      LogPosition position = LogPosition.parse(before);
+      Trim plan = Trim.plan(admin, topics, position, force);
+      if (position instanceof LogPosition.Offset(long offset)) {
+        plan.requireReachedByAll(offset);
+      }
       Trim trim = execute ? plan.execute(admin) : plan;
       out.show(trim, () -> print(out, trim.partitions()));
     }
