@@ -156,7 +156,7 @@ public final class ClusterExplainer {
                 .forEach(disk -> notes.add(UsageFindings.disk(id, disk))));
     if (!nodes.byNode().isEmpty()) {
       out.findings(
-          ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
+          ClientFindings.refusedWritesOfCluster(reports.askAll(ClientsQuery.all().refused())));
       GroupSurvey.ofCluster(admin, reports).addTo(out);
       SetAsideFindings.note(reports.ask(nodes.byNode().keySet(), SetAsideQuery.ALL))
           .ifPresent(notes::add);

@@ -59,6 +59,17 @@ public final class ClientFindings {
           "CONCURRENT_TRANSACTIONS",
           "OUT_OF_ORDER_SEQUENCE_NUMBER");
 
+  /**
+   * The Produce errors that a restart or a fault of a node causes, and after which producers retry.
+   * The cluster's own findings report such a fault for as long as it lasts.
+   */
+  private static final Set<String> CAUSED_BY_CLUSTER =
+      Set.of(
+          "NOT_ENOUGH_REPLICAS",
+          "NOT_ENOUGH_REPLICAS_AFTER_APPEND",
+          "REQUEST_TIMED_OUT",
+          "KAFKA_STORAGE_ERROR");
+
   private record Refused(ClientKey client, Refusal refusal, long ageMs) {
     String detail() {
       return "'%s' (%s at %s), last %s ago.%s"
@@ -73,8 +84,23 @@ public final class ClientFindings {
 
   private ClientFindings() {}
 
+  /**
+   * Returns the refused writes of all topics, for the explanation of the cluster. Records that were
+   * stored, and refusals whose cause has a finding of its own, are only notes there.
+   */
+  public static List<Finding> refusedWritesOfCluster(Responses<ClientsReport> responses) {
+    // A schema check that cannot reach its registry also responds with NOT_ENOUGH_REPLICAS.
+    Predicate<Refusal> isNote =
+        it ->
+            it.error().equals(Refusal.ONLY_COUNTED)
+                || (CAUSED_BY_CLUSTER.contains(it.error()) && !it.isOfSchemaCheck());
+    List<Finding> findings = new ArrayList<>(refusedWrites(responses, isNote.negate()));
+    refusedWrites(responses, isNote).forEach(it -> findings.add(it.withSeverity(Severity.NOTE)));
+    return findings;
+  }
+
   /** The writes that were refused in the last minute, by error, the latest first. */
-  public static List<Finding> refusedWrites(
+  static List<Finding> refusedWrites(
       Responses<ClientsReport> responses, Predicate<Refusal> concerns) {
     List<Refused> all = new ArrayList<>();
     for (ClientsReport report : responses.byNode().values()) {
