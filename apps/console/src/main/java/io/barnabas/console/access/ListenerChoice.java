@@ -44,8 +44,8 @@ record ListenerChoice(Optional<String> named, Optional<String> interBroker, bool
         .sorted(
             Comparator.comparing(
                     (Endpoint each) -> Peer.isLoopbackName(each.host().toLowerCase(Locale.ROOT)))
-                .thenComparing(this::isInterBroker)
-                .thenComparing(each -> !each.securityProtocol().endsWith("SSL")))
+                .thenComparing(each -> !each.securityProtocol().endsWith("SSL"))
+                .thenComparing(this::isInterBroker))
         .toList();
   }
 

@@ -19,9 +19,9 @@ class ListenerChoiceTest {
       new ListenerChoice(Optional.empty(), Optional.of("INTERNAL"), true);
 
   @Test
-  void theInterBrokerListenerFollowsAllThatLeadToOtherBrokers() {
+  void theInterBrokerListenerIsTheLastAmongEqualsButTlsIsNotGivenUp() {
     assertThat(WITHOUT_PLUGIN.ofThisBroker(List.of(LOCAL, INTERNAL, CLIENTS, SECURE)))
-        .containsExactly(SECURE, CLIENTS, INTERNAL, LOCAL);
+        .containsExactly(SECURE, INTERNAL, CLIENTS, LOCAL);
   }
 
   @Test
