@@ -41,6 +41,8 @@ public final class Logging {
             "showThreadName", "false",
             "showShortLogName", "true");
     settings.forEach((name, value) -> putIfAbsent(PREFIX + name, value));
+    // "config check" must show the warning that a plug-in may lack a library.
+    putIfAbsent(PREFIX + "log.io.barnabas.plugins.LibraryCheck", "warn");
     putIfAbsent("slf4j.provider", NodeLoggingProvider.class.getName());
     // Otherwise slf4j prints the name of its provider at every startup.
     putIfAbsent("slf4j.internal.verbosity", "WARN");

@@ -21,12 +21,17 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks that a plug-in has each of its libraries, and only once, without running its code. The JVM
  * loads a class when it is first used, so it would report a gap only to the first client.
  */
 record LibraryCheck(PluginPath path, PluginLoader plugin, NamedClass named) {
+  private static final Logger LOG = LoggerFactory.getLogger(LibraryCheck.class);
+
   /** How many parts of a package's name stand for its project, as in io.strimzi.kafka. */
   private static final int PROJECT_PARTS = 3;
 
@@ -39,7 +44,22 @@ record LibraryCheck(PluginPath path, PluginLoader plugin, NamedClass named) {
 
   void run() throws IOException, SettingsException {
     requireOneVersionOfEach();
-    requireUsedClasses();
+    List<String> missing = findMissingClasses();
+    // The references do not show whether a library is optional. If the installation has it
+    // elsewhere, the operator has probably counted on that copy, and can easily add another.
+    for (String className : missing) {
+      if (path.nodeHas(className) || !path.ownersOf(className).isEmpty()) {
+        throw PluginPath.refusal(named, describeHiddenClass(className));
+      }
+    }
+    if (!missing.isEmpty()) {
+      LOG.warn(
+          "The plug-in {} refers to the class {}, which cannot be loaded. Unless that library is"
+              + " optional, add its jar to {}. A class of the JDK needs a complete JDK.",
+          named.className(),
+          Printable.line(missing.getFirst(), 200),
+          plugin.place());
+    }
   }
 
   private void requireOneVersionOfEach() throws IOException, SettingsException {
@@ -59,6 +79,7 @@ record LibraryCheck(PluginPath path, PluginLoader plugin, NamedClass named) {
 
   /**
    * Similar names prove nothing, because unrelated projects call their jars annotations or core.
+   * Equal classes do no harm, and a library's jars for different platforms may have them.
    */
   private boolean areVersionsOfOneLibrary(Path first, Path second) throws IOException {
     String firstName = String.valueOf(first.getFileName());
@@ -70,10 +91,13 @@ record LibraryCheck(PluginPath path, PluginLoader plugin, NamedClass named) {
     try (var one = new JarFile(first.toString());
         var other = new JarFile(second.toString())) {
       return one.stream()
+          .filter(entry -> {
+            ZipEntry copy = other.getEntry(entry.getName());
+            return copy != null && copy.getCrc() != entry.getCrc();
+          })
           .map(JarEntry::getName)
           .filter(file -> file.endsWith(".class") && !file.endsWith("module-info.class"))
-          .anyMatch(
-              file -> other.getEntry(file) != null && plugin.getParent().getResource(file) == null);
+          .anyMatch(file -> plugin.getParent().getResource(file) == null);
     }
   }
 
@@ -81,7 +105,8 @@ record LibraryCheck(PluginPath path, PluginLoader plugin, NamedClass named) {
    * Follows the references of the named class through the code of its own project. It does not
    * follow those of libraries, which refer to many optional ones.
    */
-  private void requireUsedClasses() throws IOException, SettingsException {
+  private List<String> findMissingClasses() throws IOException, SettingsException {
+    List<String> missing = new ArrayList<>();
     String project = projectOf(named.className());
     Set<String> seen = new HashSet<>(Set.of(named.className()));
     Deque<String> unread = new ArrayDeque<>(seen);
@@ -90,15 +115,15 @@ record LibraryCheck(PluginPath path, PluginLoader plugin, NamedClass named) {
         if (!seen.add(used) || MAY_BE_ABSENT.stream().anyMatch(used::startsWith)) {
           continue;
         }
-        Optional<String> missing = findMissing(used);
-        if (missing.isPresent()) {
-          throw PluginPath.refusal(named, describeGap(missing.get()));
-        }
-        if (projectOf(used).equals(project) && plugin.owns(used)) {
+        Optional<String> gap = findMissing(used);
+        if (gap.isPresent()) {
+          missing.add(gap.get());
+        } else if (projectOf(used).equals(project) && plugin.owns(used)) {
           unread.add(used);
         }
       }
     }
+    return missing;
   }
 
   private static String projectOf(String className) {
@@ -139,7 +164,7 @@ record LibraryCheck(PluginPath path, PluginLoader plugin, NamedClass named) {
     }
   }
 
-  private String describeGap(String missing) {
+  private String describeHiddenClass(String missing) {
     String gap =
         "needs the class %s. Add the jar with that class to %s."
             .formatted(Printable.line(missing, 200), plugin.place());
@@ -149,9 +174,6 @@ record LibraryCheck(PluginPath path, PluginLoader plugin, NamedClass named) {
               + " to each other into one subdirectory.")
           .formatted(gap, others.getFirst().place());
     }
-    if (missing.startsWith("javax.")) {
-      return gap + " If the class is part of the JDK, run the node on a complete JDK.";
-    }
-    return path.nodeHas(missing) ? gap + " A plug-in cannot use the node's own libraries." : gap;
+    return gap + " A plug-in cannot use the node's own libraries.";
   }
 }

@@ -187,6 +187,21 @@ class PluginPathTest {
     check(FIRST);
   }
 
+  /** No published jar has a relocated class, so an operator could not satisfy a refusal. */
+  @Test
+  void aPluginMayLackAnOptionalLibrary() throws Exception {
+    String relocated = "com.example.first.shaded.netty.Log4jAdapter";
+    writeJar(
+        "first/plugin.jar",
+        Map.of(
+            FIRST, List.of("org.example.metrics.Registry", relocated),
+            relocated, List.of("com.example.first.shaded.log4j.Logger")));
+    check(FIRST);
+
+    writeJar("first/plugin.jar", FIRST, "org.example.metrics.Registry", LIBRARY);
+    assertThatThrownBy(() -> check(FIRST)).hasMessageContaining("needs the class " + LIBRARY);
+  }
+
   @Test
   void twoVersionsOfALibraryInOnePluginAreRefused() throws Exception {
     writeJar("plugin.jar", FIRST);
@@ -194,7 +209,12 @@ class PluginPathTest {
     writeJar("core-7.jar", "org.example.unrelated.Core");
     check(FIRST);
 
-    writeJar("core-1.1.jar", LIBRARY);
+    // Some libraries have one jar for each platform, all with the same classes.
+    writeJar("core-1.0-linux.jar", LIBRARY);
+    check(FIRST);
+
+    Files.delete(directory.resolve("core-1.0-linux.jar"));
+    writeJar("core-1.1.jar", LIBRARY, "java.util.List");
     assertThatThrownBy(() -> check(FIRST))
         .hasMessageContainingAll("two versions of one library", "core-1.0.jar", "core-1.1.jar");
   }

@@ -139,10 +139,11 @@ class SeveralPluginsTest {
     return Files.createDirectories(directory.resolve("plugins").resolve(name));
   }
 
-  private CommandLine.Result check(String... lines) throws IOException {
+  private CommandLine.Result check(String... lines) throws Exception {
     String text = "plugin.path=%s\n%s\n".formatted(subdirectory(""), String.join("\n", lines));
     Path file = Files.writeString(directory.resolve("node.properties"), text);
-    return CommandLine.run(List.of("config", "check", file.toString()));
+    return CommandLine.runProcess(
+        directory, new byte[0], List.of("config", "check", file.toString()));
   }
 
   @Test
@@ -155,15 +156,15 @@ class SeveralPluginsTest {
   }
 
   @Test
-  void configCheckFindsThatAHandlerLacksALibrary() throws Exception {
+  void configCheckWarnsThatAHandlerLacksALibrary() throws Exception {
     copyJars("strimzi", subdirectory("strimzi"), jar -> !jar.startsWith("nimbus"));
     CommandLine.Result result =
         check(
             "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT",
             "sasl.enabled.mechanisms=OAUTHBEARER",
             HANDLER + "=" + VALIDATOR);
-    assertThat(result.exitCode()).isOne();
-    assertThat(result.output().replaceAll("\\s+", " ")).contains("needs the class com.nimbusds.");
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    assertThat(result.errors()).contains("refers to the class com.nimbusds.", "plugins/strimzi.");
   }
 
   /** Every class exists, but OPA's module for Scala refuses an older Jackson when it first runs. */
