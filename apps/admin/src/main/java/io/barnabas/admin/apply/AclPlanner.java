@@ -31,8 +31,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Plans the changes of ACLs, and finds those that are drift. */
 final class AclPlanner {
@@ -109,16 +112,36 @@ final class AclPlanner {
     ours.sort(Comparator.comparing(AclPlanner::nameOf).thenComparing(AclPlanner::describe));
     List<AclBinding> removed = new ArrayList<>();
     for (AclBinding acl : ours) {
-      if (declaration.grants().hasListFor(acl)
-          || draft.prunes(
-              Drift.Kind.ACL,
-              nameOf(acl),
-              "An ACL of %s is not in the file: %s."
-                  .formatted(VisibleText.show(nameOf(acl)), describe(acl)))) {
+      if (declaration.grants().hasListFor(acl) || prunes(acl)) {
         removed.add(acl);
       }
     }
     return removed;
+  }
+
+  /**
+   * Nodes that are no super users depend on an ACL with cluster-action. A client cannot tell their
+   * principals, so only a file that names the principal removes such an ACL.
+   */
+  private boolean prunes(AclBinding acl) {
+    String name = nameOf(acl);
+    String sentence =
+        "An ACL of %s is not in the file: %s.".formatted(VisibleText.show(name), describe(acl));
+    boolean prunes = draft.prunes(Drift.Kind.ACL, name, sentence);
+    if (prunes && allowsClusterAction(acl)) {
+      draft.refuse(
+          draft.placeOfPruned(name),
+          ("Nodes may depend on the ACL '%s', so --prune does not remove it. Add this user to the"
+                  + " file, with the acls that it should keep.")
+              .formatted(describe(acl)));
+    }
+    return prunes;
+  }
+
+  private static boolean allowsClusterAction(AclBinding acl) {
+    return acl.pattern().resourceType() == ResourceType.CLUSTER
+        && acl.entry().permissionType() == AclPermissionType.ALLOW
+        && Set.of(AclOperation.CLUSTER_ACTION, AclOperation.ALL).contains(acl.entry().operation());
   }
 
   /**

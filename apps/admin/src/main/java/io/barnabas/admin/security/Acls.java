@@ -19,6 +19,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -65,13 +66,14 @@ public final class Acls {
   }
 
   /**
-   * Returns all ACLs. If the cluster's authorizer is a plug-in that cannot list any, it passes the
-   * node's explanation to {@code whenUnlisted}, and returns none.
+   * Returns all ACLs. If the cluster has no authorizer and therefore lists none, as Kafka does, or
+   * has a plug-in that cannot list any, it passes the node's explanation to {@code whenUnlisted},
+   * and returns none.
    */
   public static Collection<AclBinding> allIfListed(Admin admin, Consumer<String> whenUnlisted) {
     try {
       return Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values());
-    } catch (UnknownServerException e) {
+    } catch (UnknownServerException | SecurityDisabledException e) {
       whenUnlisted.accept(String.valueOf(e.getMessage()));
       return List.of();
     }

@@ -7,6 +7,7 @@ import io.barnabas.admin.apply.Drift;
 import io.barnabas.admin.apply.Plan;
 import io.barnabas.admin.security.Users;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -101,6 +102,44 @@ class SharedClusterTest {
           run.apply(other);
           assertThat(run.withPlan(other, Plan::drift)).isEmpty();
           assertThat(run.prune(other, true)).isEmpty();
+        });
+  }
+
+  @Test
+  void pruningNeverRemovesAnAclOnWhichNodesMayDepend() {
+    ApplyRun.run(
+        6,
+        1,
+        run -> {
+          run.apply(
+              """
+              users:
+                CN=node: {acls: {allow: cluster-action, cluster: true}}
+                CN=other: {acls: {allow: all, cluster: true}}
+                monitor: {acls: {allow: describe, cluster: true}}
+              """);
+          String platform = "owns: {topics: t, cluster: true}\ntopics: {t: }\n";
+          assertThat(run.withPlan(platform, Plan::drift)).hasSize(3);
+          assertThatThrownBy(() -> run.prune(platform, true))
+              .hasMessageContainingAll("owns > CN=node: Nodes", "owns > CN=other: Nodes");
+          assertThat(run.nodes().newest().security().acls()).hasSize(3);
+
+          run.prune(platform + "users: {CN=node: {acls: []}, CN=other: {acls: []}}", true);
+          assertThat(run.nodes().newest().security().acls()).isEmpty();
+        });
+  }
+
+  /** The test's client ID is not the command's, so the node responds as Kafka does to any. */
+  @Test
+  void aFileThatOwnsOnlyTopicsNeedsNoAuthorizer() {
+    ApplyRun.run(
+        7,
+        1,
+        Map.of("authorizer.class.name", ""),
+        run -> {
+          assertThat(run.apply("owns: {topics: t}\ntopics: {t: }")).contains("Create the topic t");
+          assertThat(run.omissions("t")).anyMatch(it -> it.startsWith("The file has no ACLs."));
+          assertThat(run.refusal("topics: {t: {readers: ann}}")).contains("Take the ACLs out");
         });
   }
 
