@@ -191,7 +191,12 @@ final class YamlReader {
     }
     List<AtLine> items = new ArrayList<>();
     for (Event next = events.next(); !(next instanceof CollectionEndEvent); next = events.next()) {
-      items.add(read(next, depth));
+      AtLine item = read(next, depth);
+      // An unset variable in a template leaves such an item. As a prefix, it would match all names.
+      if (next instanceof ScalarEvent scalar && scalar.isPlain() && scalar.getValue().isEmpty()) {
+        throw error(item.line(), "This item of the list is empty. Fill it in, or remove it.");
+      }
+      items.add(item);
     }
     return new Sequence(items);
   }

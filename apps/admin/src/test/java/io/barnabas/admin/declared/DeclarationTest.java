@@ -129,6 +129,7 @@ class DeclarationTest implements Inputs {
           users: {a: {acls: {deny: all, cluster: x}}}  | f:1: users > a > acls > cluster: Write
           users: {a: {quotas: {request_percentage: x}}}| f:1: users > a > quotas > request_perc
           version: 1~topics:                           | f:1: The file declares no topic
+          owns:~  topics:~  - ~topics: {a: }           | f:3: owns > topics: This item of the list
           owns: {topics: a.}                           | f:1: The file declares no topic
           topics: {a: {config: {retention.ms: 6M}}}    | f:1: topics > a > config > retention.ms
           users: {system:serviceaccount:a:b: }         | f:1: users > system:serviceaccount:a:b: 'sy
