@@ -123,6 +123,20 @@ class KeyedProduceTest {
   }
 
   @Test
+  void aPartitionerInTheClientsSettingsDecides() throws IOException {
+    terminal.output("topics create spread -p 2" + COMPACTED);
+    Path settings =
+        Files.writeString(
+            directory.resolve("own.properties"),
+            "partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner");
+    Path lines = Files.writeString(directory.resolve("same-key"), "k:v\n".repeat(10));
+    String command = "produce spread -k : --client-config %s %s".formatted(settings, lines);
+    terminal.output(command);
+    assertThat(places("spread")).isEqualTo(2);
+    assertThat(terminal.errors(0, command)).isEmpty();
+  }
+
+  @Test
   void anImportIntoAnotherTopicGetsOneWarning() throws IOException {
     terminal.output("topics create events -p 12");
     assertThat(terminal.errors(0, exportOfLibrdkafka("events")))

@@ -355,6 +355,13 @@ public final class ClientFactory {
     return file().settings().containsKey("config.providers");
   }
 
+  /** Whether the settings replace a producer's usual choice of partitions by key. */
+  public boolean hasOwnPartitioner() {
+    Map<String, String> settings = file().settings();
+    return settings.containsKey("partitioner.class")
+        || Boolean.parseBoolean(settings.get("partitioner.ignore.keys"));
+  }
+
   /** The clients' {@code security.protocol}. */
   public String securityProtocol() {
     return file().protocol();

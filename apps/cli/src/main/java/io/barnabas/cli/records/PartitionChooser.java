@@ -25,6 +25,7 @@ final class PartitionChooser {
           + " a key is.";
 
   private final PartitionOptions options;
+  private final boolean leavesKeysToProducer;
   private final String topic;
   private final Supplier<KeyPlacement> sampler;
   private final Output out;
@@ -38,8 +39,13 @@ final class PartitionChooser {
   private boolean hasWarned;
 
   PartitionChooser(
-      PartitionOptions options, String topic, Supplier<KeyPlacement> sampler, Output out) {
+      PartitionOptions options,
+      boolean producerHasPartitioner,
+      String topic,
+      Supplier<KeyPlacement> sampler,
+      Output out) {
     this.options = options;
+    leavesKeysToProducer = producerHasPartitioner && options.partitioner().isEmpty();
     this.topic = topic;
     this.sampler = sampler;
     this.out = out;
@@ -64,7 +70,7 @@ final class PartitionChooser {
               .formatted(line, named, topic, Amounts.count(partitions, "partition")));
     }
     byte[] key = record.key();
-    if (key == null || partitions == 1) {
+    if (key == null || partitions == 1 || leavesKeysToProducer) {
       return named;
     }
     if (named == null) {

@@ -155,7 +155,9 @@ public final class ProduceCommand extends ClientCommand {
         encodings.encoders(cluster, topic, keySeparator != null || format == Format.json);
     Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
     WritableTopic target = new WritableTopic(cluster, topic);
-    PartitionChooser chooser = new PartitionChooser(placing, topic, () -> sample(cluster), out);
+    PartitionChooser chooser =
+        new PartitionChooser(
+            placing, cluster.hasOwnPartitioner(), topic, () -> sample(cluster), out);
     Progress progress;
     Optional<AdminException> found;
     try (InputStream in = open()) {
