@@ -80,15 +80,22 @@ final class AclPlanner {
 
   /** An ACL that matches no client is refused even if it exists, because it only seems to work. */
   private void refuseDefects() {
-    if (declared.isEmpty()) {
-      return;
-    }
-    AclRules rules = AclRules.readIfAllowed(draft.admin()).orElse(AclRules.STRICT);
+    AclRules rules = rulesFor(draft.admin(), declared.keySet());
     Set<Value> refused = new HashSet<>();
     declared.forEach((acl, place) ->
         defectOf(acl, rules)
             .filter(_ -> refused.add(place))
             .ifPresent(reason -> draft.refuse(place, reason)));
+  }
+
+  /**
+   * Returns the rules for {@link #defectOf}. They come from one broker, which may be unreachable,
+   * so they are read only if they can make a difference.
+   */
+  static AclRules rulesFor(Admin admin, Collection<AclBinding> acls) {
+    return acls.stream().anyMatch(acl -> defectOf(acl, AclRules.STRICT).isPresent())
+        ? AclRules.readIfAllowed(admin).orElse(AclRules.STRICT)
+        : AclRules.STRICT;
   }
 
   /** Says why a file cannot have an ACL; empty if it can. */

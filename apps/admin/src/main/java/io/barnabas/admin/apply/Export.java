@@ -161,9 +161,18 @@ public final class Export {
     return written;
   }
 
+  private static Object withUnits(String key, Object value) {
+    return switch (value) {
+      case Map<?, ?> part -> withUnits(part);
+      case List<?> items -> items.stream().map(item -> withUnits("", item)).toList();
+      case String _, Long _ -> SettingUnits.format(key, value.toString());
+      default -> value;
+    };
+  }
+
   private void addAcls(Map<String, Map<String, Object>> users, Optional<Ownership> owns) {
     Collection<AclBinding> all = readAcls();
-    AclRules rules = AclRules.readIfAllowed(admin).orElse(AclRules.STRICT);
+    AclRules rules = AclPlanner.rulesFor(admin, all);
     List<AclBinding> exported = new ArrayList<>();
     for (AclBinding acl : all.stream().sorted(Comparator.comparing(AclPlanner::nameOf)).toList()) {
       String name = AclPlanner.nameOf(acl);

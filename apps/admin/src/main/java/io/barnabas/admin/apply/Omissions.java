@@ -1,6 +1,8 @@
 package io.barnabas.admin.apply;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -57,6 +60,18 @@ final class Omissions {
               + " named, you need the operations describe and describe-configs on the cluster.");
       return;
     }
+    try {
+      addSettingsAndMirrors(admin, reports);
+    } catch (AdminException | KafkaException e) {
+      // The file is complete without these names, so an unreachable broker must not prevent it.
+      add(
+          "The file has no mirrors, and no settings of the cluster, nodes and groups. They cannot"
+              + " all be named. "
+              + ErrorMessages.of(e));
+    }
+  }
+
+  private void addSettingsAndMirrors(Admin admin, Reports reports) {
     List<Integer> brokers = Brokers.unfenced(admin);
     addOwn(admin, ResourceSettings.ofCluster());
     brokers.forEach(

@@ -6,6 +6,8 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.apply.Plan;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.schemas.Subjects;
+import io.barnabas.clusters.simulation.Nodes;
+import io.barnabas.clusters.simulation.tools.Tools;
 import io.barnabas.formats.schema.Referenced;
 import io.barnabas.metadata.ClusterImage;
 import java.util.ArrayList;
@@ -114,6 +116,18 @@ class ExportTest {
           run.apply(subject("money", "Money", MONEY.get(2), ""));
           assertThat(run.refusal(exports.getFirst().replaceFirst("(?m)^cluster: .*\n", "")))
               .contains("schemas > first: No version of money has the schema");
+        });
+  }
+
+  @Test
+  void aBrokerThatTheOperatorCannotReachDoesNotPreventAnExport() {
+    ApplyRun.run(
+        5,
+        3,
+        run -> {
+          run.apply("topics: {orders: }");
+          run.world().cut(Tools.MACHINE, Nodes.machine(run.nodes().ids().getFirst()));
+          assertThat(run.omissions()).anyMatch(it -> it.contains("cannot all be named"));
         });
   }
 
