@@ -102,6 +102,22 @@ class ApplyCommandsTest {
   }
 
   @Test
+  void anExportHasUnitsOnlyInYaml() throws Exception {
+    String file =
+        """
+        topics: {orders: {config: {retention.ms: 8d}}}
+        users: {ann: {quotas: {producer_byte_rate: 1MiB}}}
+        """;
+    try (ServedNode node = ServedNode.start(directory.resolve("data"), Map.of())) {
+      Terminal terminal = node.terminal();
+      terminal.output("apply " + write("units.yaml", file));
+      assertThat(terminal.output("export")).contains("8d", "1MiB");
+      assertThat(terminal.output("export --json"))
+          .contains("\"retention.ms\":\"691200000\"", "\"producer_byte_rate\":1048576");
+    }
+  }
+
+  @Test
   void passwordsWorkAndCallersKeepTheirAccess() throws Exception {
     write("ann.txt", "hunter2\r\n");
     String ann = "users:\n  ann:\n    password: {file: ann.txt}\n    acls:\n";

@@ -75,10 +75,10 @@ public final class Export {
   }
 
   public String yaml() {
-    return HEADER + YamlWriter.write(document);
+    return HEADER + YamlWriter.write(withUnits(document));
   }
 
-  /** The same declaration as maps, lists and values. */
+  /** The same declaration as maps, lists and values. Its quantities are plain numbers. */
   public Map<String, Object> document() {
     return document;
   }
@@ -146,18 +146,16 @@ public final class Export {
         omissions.add(
             "The key replicas is left out where the count is uneven or changing", topic.name());
       }
-      putUnlessEmpty(fields, "config", withUnits(live.ownSettings(topic.name())));
+      putUnlessEmpty(fields, "config", live.ownSettings(topic.name()));
       topics.put(topic.name(), fields);
     }
     return topics;
   }
 
-  private static Map<String, Object> withUnits(Map<String, ?> values) {
-    Map<String, Object> written = new TreeMap<>();
-    values.forEach((name, value) -> {
-      String text = SettingUnits.format(name, value.toString());
-      written.put(name, text.equals(value.toString()) ? value : text);
-    });
+  /** Copies a part of the document, and gives its settings and quotas their units. */
+  private static Map<String, Object> withUnits(Map<?, ?> part) {
+    Map<String, Object> written = new LinkedHashMap<>();
+    part.forEach((key, value) -> written.put(key.toString(), withUnits(key.toString(), value)));
     return written;
   }
 
@@ -225,7 +223,7 @@ public final class Export {
     for (Quotas each : quotas) {
       userOf(each)
           .filter(_ -> each.entity().size() == 1)
-          .ifPresent(name -> fieldsOf(users, name).put("quotas", withUnits(each.quotas())));
+          .ifPresent(name -> fieldsOf(users, name).put("quotas", each.quotas()));
     }
   }
 
@@ -285,7 +283,7 @@ public final class Export {
         each.entity()
             .forEach((type, name) ->
                 item.put(name == null ? "default-" + type : type, name == null ? true : name));
-        item.put("limits", withUnits(each.quotas()));
+        item.put("limits", each.quotas());
         items.add(item);
       }
     }
