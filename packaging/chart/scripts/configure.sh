@@ -13,7 +13,9 @@ patiently barnabas cluster remove-broker --from-node "$NODES"
 if [ -n "$APPLY_OPTIONS" ]; then
   # Until three brokers have registered, a new topic gets one replica by default, and keeps it.
   for id in $(seq 0 $((NODES < 3 ? NODES - 1 : 2))); do
-    patiently responds "$(address_of "$id")" /ready || { echo "The pod $NAME-$id is not ready, so the file is not applied." && exit 1; }
+    # An authorizer plug-in may wait for a topic of the file.
+    patiently responds "$(address_of "$id")" '/ready?exclude=authorizer' ||
+      { echo "The pod $NAME-$id is not ready, so the file is not applied." && exit 1; }
   done
   # shellcheck disable=SC2086 # One word for each argument.
   patiently barnabas apply $APPLY_OPTIONS

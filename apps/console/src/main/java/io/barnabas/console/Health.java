@@ -28,7 +28,13 @@ final class Health {
   /** The reason why clients should not use the node now; empty if they should. */
   Optional<String> reasonNotReady() {
     NodeWatch.State state = watch.state();
-    if (state.stage() != Stage.SERVES || !state.isComplete()) {
+    return state.isComplete() ? reasonNotReadyForSuperUsers() : Optional.of(state.sentence());
+  }
+
+  /** The same, but without regard to an authorizer plug-in, which super users do not need. */
+  Optional<String> reasonNotReadyForSuperUsers() {
+    NodeWatch.State state = watch.state();
+    if (state.stage() != Stage.SERVES || !watch.hasOpenedPartitions()) {
       return Optional.of(state.sentence());
     }
     return watch.parts().flatMap(this::reasonNotReady);

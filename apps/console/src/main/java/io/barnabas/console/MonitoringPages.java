@@ -64,15 +64,21 @@ final class MonitoringPages implements HttpServer.Pages {
           Reply.MISDIRECTED,
           "This listener is on a loopback address. Use localhost or the address as the host.\n");
     } else {
-      respond(head.path(), request.peer(), reply);
+      respond(head, request.peer(), reply);
     }
   }
 
-  private void respond(String path, InetAddress peer, Reply reply) throws IOException {
-    switch (path) {
+  private void respond(RequestHead head, InetAddress peer, Reply reply) throws IOException {
+    switch (head.path()) {
       case "/" -> reply.sendText(Reply.OK, CONTENTS);
       case "/live" -> reply.sendText(Reply.OK, "The process works.\n");
-      case "/ready" -> sendProbeResult(health.reasonNotReady(), health.readyMessage(), reply);
+      case "/ready" ->
+          sendProbeResult(
+              head.query().equals("exclude=authorizer")
+                  ? health.reasonNotReadyForSuperUsers()
+                  : health.reasonNotReady(),
+              health.readyMessage(),
+              reply);
       case "/in-sync" ->
           sendProbeResult(
               health.reasonNotInSync(), "The node serves clients, and has caught up.", reply);

@@ -31,6 +31,7 @@ public final class NodeWatch {
   private final AtomicReference<State> state =
       new AtomicReference<>(new State(Stage.STARTS, "The node is starting.", false));
   private final CompletableFuture<Void> completed = new CompletableFuture<>();
+  private volatile boolean hasOpenedPartitions;
   private volatile Optional<NodeParts> parts = Optional.empty();
   private volatile Optional<ClientMetricsReceiver> clientMetrics = Optional.empty();
 
@@ -80,6 +81,7 @@ public final class NodeWatch {
     CompletableFuture<Void> _ =
         complete
             .thenCompose(_ -> {
+              hasOpenedPartitions = true;
               if (!authorizer.isDone()) {
                 updateServing(
                     "The node waits for the plug-in of authorizer.class.name, and serves only super"
@@ -90,6 +92,11 @@ public final class NodeWatch {
             })
             .thenAccept(failure ->
                 updateServing(failure.orElse("The node serves clients."), failure.isEmpty()));
+  }
+
+  /** Whether the node's start is complete, except perhaps for an authorizer plug-in. */
+  public boolean hasOpenedPartitions() {
+    return hasOpenedPartitions;
   }
 
   /** Does nothing if the node has begun to stop. */

@@ -19,8 +19,11 @@ import java.util.function.Supplier;
  * other's claim and tries again later. Not thread-safe.
  */
 public final class PodStop {
+
+  /** A node that only lacks its authorizer is still a voter and an in-sync replica. */
   private static final String READY_REQUEST =
-      "GET /ready HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+      "GET /ready?exclude=authorizer HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+
   private static final Duration READY_LIMIT = Duration.ofSeconds(10);
 
   /**
