@@ -49,6 +49,7 @@ class AuthorizerReadinessTest {
         AuthorizableRequestContext context, List<Action> actions) {
       return switch (fault) {
         case "library" -> throw new IllegalStateException(new NoSuchMethodError("parse"));
+        case "old" -> throw new NoClassDefFoundError("org/apache/kafka/common/Gone");
         case "server" -> throw new IllegalStateException("the server is down");
         default -> List.of(AuthorizationResult.DENIED);
       };
@@ -96,6 +97,7 @@ class AuthorizerReadinessTest {
   @CsvSource({
     "late, waits for the plug-in of authorizer.class.name",
     "start, could not start: java.lang.IllegalStateException: no rules",
+    "old, Gone. The plug-in was built for another version of Kafka",
     "library, NoSuchMethodError: parse. Check that the versions of the plug-in's jars fit"
   })
   void theProbesSayWhyTheAuthorizerDoesNotWork(String fault, String reason) {
@@ -106,6 +108,7 @@ class AuthorizerReadinessTest {
             assertThat(node.get(path).status()).isEqualTo(503);
             assertThat(node.get(path).body()).contains(reason);
           }
+          assertThat(node.get("/ready?exclude=authorizer").status()).isEqualTo(200);
           assertThat(node.get("/live").status()).isEqualTo(200);
         });
   }

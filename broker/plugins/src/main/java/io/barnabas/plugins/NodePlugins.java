@@ -119,7 +119,7 @@ public final class NodePlugins implements Plugins {
     try {
       T plugin = PluginCalls.await(calls.submit(STARTUP_NANOS, creation));
       world.tasks().of(SharedDeclarations.PLUGINS).succeeded(calls.name());
-      LOG.info("Loaded the plug-in {} for {}", named.className(), calls.name());
+      LOG.info("Loaded the plug-in {} for {}", named.className(), named.setting());
       return plugin;
     } catch (PluginException e) {
       throw new StartupException(

@@ -11,6 +11,7 @@ import io.barnabas.world.concurrent.Mutex;
 import io.barnabas.world.tasks.TaskStatus;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -155,7 +156,17 @@ final class PluginCalls {
   static String describe(Throwable failure) {
     Throwable cause = unwrap(failure);
     String text = Printable.line(cause.toString(), MAX_MESSAGE_CHARACTERS).replaceFirst("\\.$", "");
-    if (causesOf(failure).anyMatch(PluginCalls::isMissingClass)) {
+    Optional<String> missing =
+        causesOf(failure)
+            .filter(PluginCalls::isMissingClass)
+            .map(it -> String.valueOf(it.getMessage()))
+            .findFirst();
+    if (missing
+        .filter(name -> name.replace('/', '.').startsWith("org.apache.kafka.common."))
+        .isPresent()) {
+      return text + ". The plug-in was built for another version of Kafka, and no jar is missing";
+    }
+    if (missing.isPresent()) {
       return text
           + ". Add the library with that class to the plug-in's own directory, because a plug-in"
           + " cannot use the libraries of the node or of other plug-ins";
