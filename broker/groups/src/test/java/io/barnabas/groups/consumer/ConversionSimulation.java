@@ -106,7 +106,7 @@ final class ConversionSimulation {
       case 5 -> changeTopic(TOPICS.get(random.nextInt(TOPICS.size())));
       case 6 -> {
         driver.failOver();
-        applications.forEach(it -> it.classic.ifPresent(SimulatedClassicConsumer::disconnect));
+        applications.forEach(it -> it.classic.ifPresent(SimulatedClassicConsumer::failOver));
       }
       case 7 -> application.classic.ifPresent(SimulatedClassicConsumer::disconnect);
       case 8, 9, 10 -> driver.advance(random.nextInt(2_000));

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.groups.assignor.PartitionId;
 import io.barnabas.groups.machine.Commands;
 import io.barnabas.groups.machine.MachineDriver;
+import io.barnabas.groups.state.ClassicMember;
+import io.barnabas.groups.state.ClassicMember.Protocol;
 import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.metadata.ClusterImage;
 import java.nio.ByteBuffer;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
@@ -70,6 +73,12 @@ final class SimulatedClassicConsumer {
 
   /** Whether its member ID is part of a completed rebalance, and therefore in the log. */
   private boolean isStored;
+
+  /** Whether the coordinator has moved while this consumer's member ID was not in the log. */
+  private boolean mayBeForgotten;
+
+  /** Whether the group had a member with none of this consumer's assignors when it last joined. */
+  private boolean isIncompatible;
 
   private long waiter;
   private JoinGroupResponseData joined = new JoinGroupResponseData();
@@ -129,6 +138,12 @@ final class SimulatedClassicConsumer {
     }
   }
 
+  /** Another coordinator goes on from the log. */
+  void failOver() {
+    disconnect();
+    mayBeForgotten |= !isStored;
+  }
+
   void step(ClusterImage image) {
     switch (phase) {
       case MUST_JOIN -> join(image);
@@ -166,7 +181,7 @@ final class SimulatedClassicConsumer {
 
   /** Returns whether there was no error, and otherwise reacts to it as the Java client does. */
   private boolean isAccepted(Errors error) {
-    if (error == Errors.FENCED_INSTANCE_ID && !isStored) {
+    if (error == Errors.FENCED_INSTANCE_ID && mayBeForgotten) {
       // As in Kafka, a new coordinator has the static member's ID from before the rebalance.
       stop();
       return false;
@@ -218,10 +233,24 @@ final class SimulatedClassicConsumer {
         request
             .protocols()
             .add(new JoinGroupRequestProtocol().setName(it).setMetadata(subscription)));
+    isIncompatible =
+        protocolsOfMembers()
+            .anyMatch(all -> all.stream().noneMatch(it -> assignors.contains(it.name())));
     GroupCommand.Client client = new GroupCommand.Client("c", "/10.0.0.1");
     waiter =
         driver.ask(new GroupCommand.Join(request, client, true, true, name + "." + joins++, image));
     phase = Phase.JOINING;
+  }
+
+  private Stream<List<Protocol>> protocolsOfMembers() {
+    return Stream.concat(
+        driver.state().classic(GROUP).stream()
+            .flatMap(it -> it.members().values().stream())
+            .map(ClassicMember::protocols),
+        driver.state().group(GROUP, ConsumerGroup.class).stream()
+            .flatMap(it -> it.members().values().stream())
+            .flatMap(it -> it.metadata().classic().stream())
+            .map(MemberMetadata.Classic::protocols));
   }
 
   private void joined(JoinGroupResponseData response) {
@@ -229,7 +258,7 @@ final class SimulatedClassicConsumer {
     phase = Phase.MUST_JOIN;
     if (error == Errors.MEMBER_ID_REQUIRED) {
       id = response.memberId();
-    } else if (error == Errors.INCONSISTENT_GROUP_PROTOCOL && assignors.equals(COOPERATIVE)) {
+    } else if (error == Errors.INCONSISTENT_GROUP_PROTOCOL && isIncompatible) {
       // The record of a classic group has only the chosen assignor, so a new coordinator knows of
       // no other.
       stop();
@@ -265,6 +294,7 @@ final class SimulatedClassicConsumer {
     if (isAccepted(Errors.forCode(response.errorCode()))) {
       assertThat(response.protocolName()).isEqualTo(joined.protocolName());
       isStored = true;
+      mayBeForgotten = false;
       received =
           response.assignment().length == 0
               ? List.of()
