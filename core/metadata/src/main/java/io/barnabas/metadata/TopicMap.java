@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
@@ -35,25 +36,26 @@ public final class TopicMap extends AbstractMap<Uuid, TopicImage> {
 
   /** Returns the topics of the earlier map that this map lacks. */
   public List<TopicImage> deletedSince(TopicMap earlier) {
-    return earlier.differingFrom(this).stream().filter(it -> !containsKey(it.id())).toList();
+    return earlier.selectInChangedParts(this, topic -> !containsKey(topic.id()));
   }
 
   /** Returns the topics of this map that the other map lacks, or has in another state. */
-  @SuppressWarnings("ReferenceEquality") // An unchanged part is the same object.
   public List<TopicImage> differingFrom(TopicMap other) {
+    return selectInChangedParts(other, topic -> !topic.equals(other.get(topic.id())));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An unchanged part is the same object.
+  private List<TopicImage> selectInChangedParts(TopicMap other, Predicate<TopicImage> isWanted) {
     if (this == other) {
       return List.of();
     }
-    List<TopicImage> differing = new ArrayList<>();
+    List<TopicImage> selected = new ArrayList<>();
     parts.forEach((number, part) -> {
-      PMap<Uuid, TopicImage> otherPart = other.part(number);
-      if (part != otherPart) {
-        part.values().stream()
-            .filter(topic -> !topic.equals(otherPart.get(topic.id())))
-            .forEach(differing::add);
+      if (part != other.part(number)) {
+        part.values().stream().filter(isWanted).forEach(selected::add);
       }
     });
-    return List.copyOf(differing);
+    return List.copyOf(selected);
   }
 
   TopicMap plus(TopicImage topic) {

@@ -1,7 +1,9 @@
 package io.barnabas.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +12,27 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 
 class TopicMapTest {
   private final Random random = new Random(1);
   private final List<Uuid> ids =
       Stream.generate(() -> new Uuid(random.nextLong(), random.nextLong())).limit(600).toList();
+
+  @Test
+  @SuppressWarnings("unchecked") // A proxy has no type arguments.
+  void findingDeletedTopicsDoesNotVisitThePartitionsOfChangedOnes() {
+    var unreadable =
+        (PMap<Integer, PartitionImage>)
+            Proxy.newProxyInstance(
+                PMap.class.getClassLoader(),
+                new Class<?>[] {PMap.class},
+                (_, method, _) -> fail("The partitions got a call of " + method.getName()));
+    TopicMap before = TopicMap.EMPTY.plus(new TopicImage("t", ids.getFirst(), unreadable));
+    TopicMap after = before.plus(new TopicImage("t", ids.getFirst(), HashTreePMap.empty()));
+
+    assertThat(after.deletedSince(before)).isEmpty();
+  }
 
   @Test
   void randomChangesGiveTheContentAndTheDifferencesOfAPlainMap() {
