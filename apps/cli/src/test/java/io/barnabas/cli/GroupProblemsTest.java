@@ -9,10 +9,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -123,6 +126,23 @@ class GroupProblemsTest {
         .containsPattern("left +Classic .* 1 +No members");
     assertThat(terminal.output("groups list --type share --json"))
         .contains("\"state\":\"Empty\",\"lag\":1,\"verdict\":\"NOT_WELL\"", "DEAD_LETTERS_FAILING");
+  }
+
+  @Test
+  void theListSaysWhyItCannotTellOfGroupsThatTheReportHasNoRoomFor() throws Exception {
+    var offsets = Map.of(new TopicPartition("jobs", 0), new OffsetAndMetadata(0));
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+      for (int i = 0; i < 60; i++) {
+        admin.alterConsumerGroupOffsets(i + "g".repeat(30_000), offsets).all().get();
+      }
+    }
+
+    Terminal.Result listed = terminal.run("groups list");
+
+    long unknown = listed.output().lines().filter(it -> it.endsWith("Cannot tell")).count();
+    assertThat(unknown).isPositive();
+    assertThat(listed.exitCode()).isZero();
+    assertThat(listed.errors()).contains("no room to report", "barnabas explain group");
   }
 
   @Test

@@ -125,6 +125,18 @@ public final class Reports implements AutoCloseable {
   }
 
   /**
+   * Returns a sentence on each missing node that should have reported. Fenced brokers, older
+   * releases and Apache Kafka are not expected to.
+   */
+  public List<String> unexpectedGaps(List<MissingNode> missing) {
+    return withoutFencedBrokers(missing).stream()
+        .filter(node -> node.reason() != Reason.TOO_OLD)
+        .map(MissingNode::message)
+        .distinct()
+        .toList();
+  }
+
+  /**
    * Returns false if an unfenced broker failed to respond to its last query. Callers check this
    * before they use Kafka's admin client, which may choose that broker and then block or fail.
    */

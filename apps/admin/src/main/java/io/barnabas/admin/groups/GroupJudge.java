@@ -1,6 +1,7 @@
 package io.barnabas.admin.groups;
 
 import io.barnabas.reports.groups.GroupsQuery;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.GroupType;
@@ -11,6 +12,9 @@ import org.apache.kafka.common.GroupType;
  */
 public interface GroupJudge {
   GroupHealth healthOf(String group, GroupType type, int coordinator, OptionalLong lag);
+
+  /** Returns a sentence on each coordinator whose groups could not all be judged. */
+  List<String> coordinatorGaps();
 
   interface Source {
     /** Examines the health of these groups, which must be among those that the query selects. */

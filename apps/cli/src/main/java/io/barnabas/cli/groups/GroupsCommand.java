@@ -91,9 +91,9 @@ public final class GroupsCommand extends CommandGroup {
       }
     }
 
-    private static void show(List<GroupTable.Row> rows, Output out) {
+    private static void show(GroupTable groups, Output out) {
       Table table = new Table("GROUP", "TYPE", "PROTOCOL", "STATE", ">LAG", "PROBLEM");
-      for (GroupTable.Row row : rows) {
+      for (GroupTable.Row row : groups.rows()) {
         Groups.Summary each = row.summary();
         table.add(
             each.group(),
@@ -103,7 +103,10 @@ public final class GroupsCommand extends CommandGroup {
             row.lag(),
             problem(row.health()));
       }
-      out.show(rows, table, "There are no such groups.");
+      out.show(groups.rows(), table, "There are no such groups.");
+      // A warning before a long table would scroll out of sight.
+      out.flush();
+      groups.gaps().forEach(gap -> out.warn("Some lags or problems may not be shown. " + gap));
     }
 
     /**

@@ -226,15 +226,8 @@ public final class GroupSurvey implements GroupJudge {
 
   private void addOmissions() {
     addMissing(responses);
-    int omitted = responses.byNode().values().stream().mapToInt(SuspectsReport::omitted).sum();
+    omittedSuspects().ifPresent(text -> gaps.add(new Unknown(Unknown.Reason.TRUNCATED, text)));
     int hidden = responses.byNode().values().stream().mapToInt(SuspectsReport::hidden).sum();
-    if (omitted > 0) {
-      gaps.add(
-          new Unknown(
-              Unknown.Reason.TRUNCATED,
-              "The coordinators had no room to report %s that may have a problem."
-                  .formatted(Amounts.count(omitted, "further group"))));
-    }
     if (hidden > 0) {
       gaps.add(
           new Unknown(
@@ -242,6 +235,15 @@ public final class GroupSurvey implements GroupJudge {
               "%s may have a problem. An examination needs Describe on the group."
                   .formatted(Amounts.count(hidden, "group"))));
     }
+  }
+
+  private Optional<String> omittedSuspects() {
+    int omitted = responses.byNode().values().stream().mapToInt(SuspectsReport::omitted).sum();
+    return omitted == 0
+        ? Optional.empty()
+        : Optional.of(
+            "The coordinators had no room to report %s that may have a problem."
+                .formatted(Amounts.count(omitted, "further group")));
   }
 
   private List<Unknown> allGaps() {
@@ -254,6 +256,13 @@ public final class GroupSurvey implements GroupJudge {
                 .toList(),
             limit));
     return all;
+  }
+
+  @Override
+  public List<String> coordinatorGaps() {
+    List<String> sentences = new ArrayList<>(reports.unexpectedGaps(responses.missing()));
+    omittedSuspects().ifPresent(sentences::add);
+    return sentences;
   }
 
   @Override

@@ -65,7 +65,7 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
 
   private static Problems problems(Reports reports, Responses<TieringReport> tiering) {
     if (tiering.byNode().isEmpty()) {
-      return new Problems(Map.of(), gaps(reports, tiering.missing()));
+      return new Problems(Map.of(), reports.unexpectedGaps(tiering.missing()));
     }
     var worstFirst =
         new TopicList.Selection("", true, TopicList.Order.PROBLEMS, 0, TopicList.MAX_LIMIT);
@@ -78,7 +78,7 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
     }
     List<MissingNode> missing = new ArrayList<>(tiering.missing());
     missing.addAll(rows.missing());
-    return new Problems(problems, gaps(reports, missing));
+    return new Problems(problems, reports.unexpectedGaps(missing));
   }
 
   private static Optional<Finding> underMinIsr(TopicReport topic) {
@@ -90,14 +90,6 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
             Finding.of(TopicCause.UNDER_MIN_ISR, what)
                 .step("See why.", ShellCommand.of("explain topic", topic.topic())))
         .filter(_ -> count > 0);
-  }
-
-  private static List<String> gaps(Reports reports, List<MissingNode> missing) {
-    return reports.withoutFencedBrokers(missing).stream()
-        .filter(node -> node.reason() != MissingNode.Reason.TOO_OLD)
-        .map(MissingNode::message)
-        .distinct()
-        .toList();
   }
 
   private static TopicRows read(
