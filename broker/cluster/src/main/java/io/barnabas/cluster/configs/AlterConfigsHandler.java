@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Handles AlterConfigs, which replaces all settings of topics, brokers, groups and client metrics
  * subscriptions. A setting that the request omits returns to its default. Responds when the
- * settings are in effect on this node.
+ * settings are in effect on this node, or after half of the default timeout.
  *
  * <p>Any node accepts the settings of any broker. Kafka accepts them only at that broker.
  *

@@ -38,7 +38,8 @@ record ConfigWriter(
     Function<String, CompletableFuture<Set<String>>> topicsOfGroup,
     Optional<Policies> policies) {
   /**
-   * Makes the changes that the client may make, and responds when they are in effect on this node.
+   * Makes the changes that the client may make, and responds when they are in effect on this node,
+   * or after half of the default timeout.
    *
    * @param replacesAll whether a setting that is not named returns to its default
    */

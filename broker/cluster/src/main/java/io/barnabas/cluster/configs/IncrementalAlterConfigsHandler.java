@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Changes settings of topics, brokers, groups and subscriptions to clients' metrics. Responds when
- * they are in effect on this node.
+ * they are in effect on this node, or after half of the default timeout.
  *
  * <p>Any node accepts the settings of any broker. Kafka accepts them only at that broker.
  *

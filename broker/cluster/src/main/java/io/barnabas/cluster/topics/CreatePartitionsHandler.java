@@ -21,7 +21,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Gives topics more partitions. Responds when the new partitions that this node leads can be
- * written.
+ * written, or after half of the request's timeout.
  *
  * <p>Versions 0 to 3. Version 1 changed nothing on the wire; 2 has tagged fields; 3 changed nothing
  * on the wire.

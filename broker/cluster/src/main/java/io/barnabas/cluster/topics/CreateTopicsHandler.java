@@ -38,7 +38,8 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Creates topics. Responds when the partitions that this node leads can be written.
+ * Creates topics. Responds when the partitions that this node leads can be written, or after half
+ * of the request's timeout.
  *
  * <p>Versions 2 to 7. Versions 3 and 4 changed nothing on the wire; 4 allows counts of -1 for the
  * defaults; 5 has counts and settings in the response; 6 refuses topics beyond the client's quota;

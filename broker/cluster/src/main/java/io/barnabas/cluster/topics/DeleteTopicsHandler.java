@@ -30,7 +30,8 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Deletes topics. Responds when they are gone from this node.
+ * Deletes topics. Responds when they are gone from this node, or after half of the request's
+ * timeout.
  *
  * <p>Versions 1 to 6. Versions 2 and 3 changed nothing on the wire; 4 has tagged fields; 5 has a
  * message beside the error, and refuses topics beyond the client's quota; 6 can ask by topic id.
