@@ -428,8 +428,12 @@ public final class BrokerLifecycle implements AutoCloseable {
     long dueNanos = lastResponseNanos + settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
     // Without a leader of the quorum, as when a whole cluster stops, no hand-over is in progress.
     long busyNanos = controller.leadership().leaderId().isPresent() ? handOverNanos : 0;
-    if (wantShutDown && world.clock().nanoTime() - dueNanos > NO_RESPONSE_NANOS + busyNanos) {
-      released.complete(null);
+    if (wantShutDown
+        && world.clock().nanoTime() - dueNanos > NO_RESPONSE_NANOS + busyNanos
+        && released.complete(null)) {
+      LOG.info(
+          "No active controller responds, so this broker stops without handing over its"
+              + " partitions");
     }
   }
 
