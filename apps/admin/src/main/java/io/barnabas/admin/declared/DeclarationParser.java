@@ -200,7 +200,7 @@ final class DeclarationParser {
     if (first != null) {
       throw value.error("This user is already in line %s.".formatted(first.line()));
     }
-    grants.addList(principal, scope);
+    grants.addList(principal, scope::covers);
     for (Value item : value.itemsOf("acls")) {
       parseAcls(principal, item).forEach(acl -> grants.add(acl, item));
     }

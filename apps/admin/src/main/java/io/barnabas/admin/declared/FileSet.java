@@ -15,6 +15,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.ResourcePattern;
 
 /** Combines files into one declaration, and checks that each object belongs to only one of them. */
 public final class FileSet {
@@ -71,10 +72,9 @@ public final class FileSet {
   public Declaration combine() {
     Grants grants = new Grants();
     for (Declaration file : files) {
-      file.grants()
-          .acls()
-          .forEach((acl, place) -> refuseForeign(file, place, acl.pattern(), Ownership::covers));
-      grants.addAll(file.grants());
+      file.grants().acls().forEach((acl, place) -> refuseForeignAcl(file, place, acl.pattern()));
+      grants.addAll(
+          file.grants(), pattern -> otherOwner(file, pattern, Ownership::isAffectedBy).isEmpty());
     }
     return new Declaration(
         files.stream().flatMap(it -> it.files().stream()).toList(),
@@ -121,17 +121,32 @@ public final class FileSet {
     return all;
   }
 
+  private void refuseForeignAcl(Declaration file, Value place, ResourcePattern pattern) {
+    refuseForeign(file, place, pattern, Ownership::covers);
+    String remedy =
+        Ownership.isOnCluster(pattern)
+            ? "Declare it in a file that has cluster: true in owns."
+            : "Narrow it, and let each owner grant access to its own names.";
+    place.refuse(
+        otherOwner(file, pattern, Ownership::isAffectedBy)
+            .map(owner -> "This ACL also affects what %s owns. %s".formatted(owner, remedy)));
+  }
+
   private <K> void refuseForeign(
       Declaration file, Value place, K key, BiPredicate<Ownership, K> isOwned) {
+    place.refuse(
+        otherOwner(file, key, isOwned).map("%s owns this. Declare it in that file."::formatted));
+  }
+
+  /** Returns the position of the first owns in another file that passes the test for this key. */
+  private <K> Optional<String> otherOwner(Declaration file, K key, BiPredicate<Ownership, K> test) {
     if (file.files().getFirst().get("owns").isPresent()) {
       // The parser has kept this file to its own prefixes, which overlap no others.
-      return;
+      return Optional.empty();
     }
-    for (Declaration owner : owners) {
-      if (isOwned.test(owner.owns(), key)) {
-        throw place.error(
-            "%s owns this. Declare it in that file.".formatted(owner.placeOf("owns").position()));
-      }
-    }
+    return owners.stream()
+        .filter(owner -> test.test(owner.owns(), key))
+        .findFirst()
+        .map(owner -> owner.placeOf("owns").position());
   }
 }

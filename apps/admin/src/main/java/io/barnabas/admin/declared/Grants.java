@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -22,7 +23,7 @@ public final class Grants {
   private record Role(ResourcePattern topic, AclOperation operation) {}
 
   private final Map<AclBinding, Value> acls = new LinkedHashMap<>();
-  private final Map<String, List<Ownership>> scopesByPrincipal = new HashMap<>();
+  private final Map<String, List<Predicate<ResourcePattern>>> scopesByPrincipal = new HashMap<>();
   private final Set<Role> roles = new HashSet<>();
 
   Grants() {}
@@ -43,7 +44,7 @@ public final class Grants {
     return (entry.permissionType() == AclPermissionType.ALLOW
             && roles.contains(new Role(acl.pattern(), entry.operation())))
         || scopesByPrincipal.getOrDefault(entry.principal(), List.of()).stream()
-            .anyMatch(scope -> scope.covers(acl.pattern()));
+            .anyMatch(scope -> scope.test(acl.pattern()));
   }
 
   void add(AclBinding acl, Value place) {
@@ -51,7 +52,7 @@ public final class Grants {
   }
 
   /** Records that a file lists all ACLs of a principal on the resources in the scope. */
-  void addList(String principal, Ownership scope) {
+  void addList(String principal, Predicate<ResourcePattern> scope) {
     scopesByPrincipal.computeIfAbsent(principal, _ -> new ArrayList<>()).add(scope);
   }
 
@@ -60,10 +61,11 @@ public final class Grants {
     roles.add(new Role(topic, operation));
   }
 
-  void addAll(Grants other) {
+  /** Adds another file's grants. Its users' lists are complete only for the permitted resources. */
+  void addAll(Grants other, Predicate<ResourcePattern> isPermitted) {
     other.acls.forEach(this::add);
     other.scopesByPrincipal.forEach(
-        (principal, scopes) -> scopes.forEach(scope -> addList(principal, scope)));
+        (principal, scopes) -> scopes.forEach(scope -> addList(principal, scope.and(isPermitted))));
     roles.addAll(other.roles);
   }
 }

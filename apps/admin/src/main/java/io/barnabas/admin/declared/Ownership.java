@@ -98,9 +98,31 @@ public record Ownership(Map<String, List<String>> prefixes, boolean hasCluster) 
     };
   }
 
+  /**
+   * Whether an ACL with this pattern can affect access to anything that this includes. One on the
+   * cluster always can, because alter on the cluster allows creating any other ACL.
+   */
+  boolean isAffectedBy(ResourcePattern pattern) {
+    String kind = kindOf(pattern);
+    if (covers(pattern) || isOnCluster(pattern)) {
+      return true;
+    }
+    String start = isWildcard(pattern) ? "" : pattern.name();
+    boolean isOnUsers = kind.equals(Section.USERS.key());
+    return (isWildcard(pattern) || pattern.patternType() == PatternType.PREFIXED)
+        && prefixesOf(kind).stream()
+            .anyMatch(prefix ->
+                prefix.startsWith(start)
+                    || (isOnUsers && Names.principalOfUser(prefix).startsWith(start)));
+  }
+
   /** Whether a pattern is for the cluster or for all names, so that no team's prefix covers it. */
   public static boolean isClusterWide(ResourcePattern pattern) {
-    return isWildcard(pattern) || kindOf(pattern).equals(CLUSTER);
+    return isWildcard(pattern) || isOnCluster(pattern);
+  }
+
+  static boolean isOnCluster(ResourcePattern pattern) {
+    return kindOf(pattern).equals(CLUSTER);
   }
 
   private static boolean isWildcard(ResourcePattern pattern) {

@@ -219,6 +219,41 @@ class DeclarationTest implements Inputs {
     assertThatThrownBy(() -> combine(List.of("shop"), file)).hasMessageContaining("--owns");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "topic: '*'",
+        "topic: s, prefixed: true",
+        "group: '*'",
+        "transactional-id: shop, prefixed: true",
+        "user: 'User:s', prefixed: true",
+        "user: 'User:', prefixed: true",
+        "cluster: true"
+      })
+  void aFileWithoutOwnsGrantsNoAccessToWhatAnotherOwns(String resource) {
+    String shop = "owns: {topics: shop., users: shop-}~topics: {shop.a: }";
+    String other = "users: {eve: {acls: {allow: all, %s}}}";
+    assertThatThrownBy(() -> combine(List.of(), other.formatted(resource), shop))
+        .hasMessageStartingWith("f0:1: users > eve > acls: ")
+        .hasMessageContaining("f1:1 owns");
+    assertThat(combine(List.of(), other.formatted(resource), "topics: {shop.a: }").topics())
+        .hasSize(1);
+    for (String free : List.of("topic: s", "topic: shops, prefixed: true")) {
+      assertThat(combine(List.of(), other.formatted(free), shop).grants().acls()).hasSize(1);
+    }
+  }
+
+  @Test
+  void aFileWithoutOwnsRemovesNoAclOnWhatAnotherOwns() {
+    Grants all =
+        combine(List.of(), "users: {eve: }", "owns: {topics: shop.}~topics: {shop.a: }").grants();
+    for (String topic : List.of("shop.a", "*", "free")) {
+      String file = "users: {eve: {acls: {deny: all, topic: '%s'}}}".formatted(topic);
+      var denial = parse(file).grants().acls().keySet().iterator().next();
+      assertThat(all.hasListFor(denial)).as(topic).isEqualTo(topic.equals("free"));
+    }
+  }
+
   @Test
   void aFileCannotHideDriftByOwningLessThanItsPipeline() {
     Declaration narrow = combine(List.of("shop"), "owns: {topics: shop.a}~topics: {shop.a: }");
