@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.VisibleText;
 import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.declared.Declaration;
@@ -115,15 +116,14 @@ public final class Plan {
 
   /**
    * A hash of the changes with their old and new values. It leaves out the counts of records, so
-   * that a preview stays valid while clients write. It also leaves out what depends on the caller
-   * of a preview: the order of the changes, and the passwords that differ.
+   * that a preview stays valid while clients write. It also leaves out the order of the changes,
+   * which depends on the caller of a preview.
    */
   public String id() {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(clusterId.getBytes(UTF_8));
       steps.stream()
-          .filter(step -> step.action() != Change.Action.REPLACE_PASSWORD)
           .flatMap(step -> step.planned().stream())
           .map(each -> String.join("\0", "", each.change().title(), each.identity()))
           .sorted()
@@ -140,12 +140,25 @@ public final class Plan {
    * @throws AdminException if it is not
    */
   public void requireId(String previewed) {
-    if (!id().equals(previewed)) {
-      throw new AdminException(
-          ("The plan is no longer %s: the cluster or the file has changed since that preview."
-                  + " Nothing was changed. Preview it again with --dry-run.")
-              .formatted(previewed));
+    if (id().equals(previewed)) {
+      return;
     }
+    String message =
+        ("The plan is no longer %s: the cluster or the file has changed since that preview."
+                + " Nothing was changed. Preview it again with --dry-run.")
+            .formatted(previewed);
+    List<String> replaced =
+        changes().stream()
+            .filter(change -> change.action() == Change.Action.REPLACE_PASSWORD)
+            .map(change -> VisibleText.show(change.name()))
+            .toList();
+    if (!replaced.isEmpty()) {
+      message +=
+          ("\nThe plan now replaces the passwords of %s. A preview that cannot compare passwords"
+                  + " shows that only with --replace-password for each user.")
+              .formatted(Amounts.abbreviatedList(replaced));
+    }
+    throw new AdminException(message);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.barnabas.admin.apply.Plan;
 import io.barnabas.admin.security.Users;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +103,26 @@ class SharedClusterTest {
           run.apply(other);
           assertThat(run.withPlan(other, Plan::drift)).isEmpty();
           assertThat(run.prune(other, true)).isEmpty();
+        });
+  }
+
+  @Test
+  void aConfirmedPlanReplacesNoPasswordThatItsPreviewLacked() {
+    ApplyRun.run(
+        8,
+        1,
+        run -> {
+          String file = "users: {ann: {password: {env: P}}}";
+          run.apply(file);
+          String previewed = run.withPlan(file, Plan::id);
+          Users.setPassword(run.admin(), "ann", "by hand", Users.MECHANISMS);
+          Plan.Options pruning = new Plan.Options(false, true, Set.of(), 0, _ -> {}, _ -> {});
+          Plan plan = run.tools().once(reports -> run.plan(reports, file, pruning));
+          assertThatThrownBy(() -> plan.requireId(previewed))
+              .hasMessageContainingAll("passwords of ann", "--replace-password");
+
+          Plan.Options named = new Plan.Options(true, true, Set.of("ann"), 0, _ -> {}, _ -> {});
+          plan.requireId(run.tools().once(reports -> run.plan(reports, file, named)).id());
         });
   }
 
