@@ -244,6 +244,24 @@ class ApplyCommandsTest {
   }
 
   @Test
+  void aUserThatCannotTellTheAuditTopicPrunesNoTopic() throws Exception {
+    write("ann.txt", "hunter2");
+    String setup =
+        """
+        topics: {t.a: , t.b: }
+        users: {ann: {password: {file: ann.txt}, acls: {allow: all, topic: t., prefixed: true}}}
+        """;
+    try (ServedNode node = ServedNode.start(directory.resolve("data"), SECURED)) {
+      as(node, "root", "secret").output("apply " + write("setup.yaml", setup));
+      Terminal ann = as(node, "ann", "hunter2");
+      Path file = write("t.yaml", "owns: {topics: t.}\ntopics: {t.a: }");
+      assertThat(ann.errors(1, "apply --prune --allow-data-loss " + file))
+          .contains("audit topic", "describe-configs on the cluster");
+      assertThat(ann.output("apply " + file)).contains("audit topic", "Drift: The topic t.b");
+    }
+  }
+
+  @Test
   void driftFailsOnlyADryRunAndADirectoryIsPlannedAsOne() throws Exception {
     Path teams = directory.resolve("teams");
     Files.createDirectories(teams.resolve(".github"));

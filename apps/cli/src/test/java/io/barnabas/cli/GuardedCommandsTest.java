@@ -83,6 +83,17 @@ class GuardedCommandsTest {
   }
 
   @Test
+  void theUserOfTheNodesIsNoDrift() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("north.yaml"), "owns: {users: no}\nusers: {north: {absent: true}}");
+    for (String option : new String[] {"--dry-run", "--prune"}) {
+      assertThat(as("bob").output("apply %s %s".formatted(option, file)))
+          .isEqualTo("The cluster matches the file.\n");
+    }
+  }
+
+  @Test
   void theAuthenticatedUserStays() throws Exception {
     assertThat(as("bob").errors(1, "users delete bob")).contains("You are authenticated as bob");
   }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclOperation;
@@ -113,6 +114,15 @@ final class Draft {
       drift.add(new Drift(kind, name, sentence));
     }
     return options.prunes();
+  }
+
+  /** Records that some drift may be needed by the nodes, which prevents pruning. */
+  void cannotTellDrift(String sentence) {
+    if (options.prunes()) {
+      refuse(declaration.placeOf("owns"), sentence);
+    } else {
+      warn(sentence);
+    }
   }
 
   /** The place for problems with an object that is pruned, and so is in no file. */
@@ -209,12 +219,23 @@ final class Draft {
     return "For this, you need the operation %s on %s.".formatted(Acl.text(operation), resource);
   }
 
-  /** Records the existing objects that the files do not name, and returns those that they own. */
-  List<String> findUndeclared(Section section, Collection<String> existing, Set<String> declared) {
+  /**
+   * Records the existing objects that the files do not name, and returns those that they own.
+   *
+   * @param readNeeded returns the names that the nodes need, which are left out. It is called only
+   *     if there would be drift
+   */
+  List<String> findUndeclared(
+      Section section,
+      Collection<String> existing,
+      Set<String> declared,
+      Supplier<Set<String>> readNeeded) {
     Predicate<String> isOwned = name -> declaration.owns().has(section, name);
+    boolean hasDrift = existing.stream().filter(isOwned).anyMatch(it -> !declared.contains(it));
+    Set<String> needed = hasDrift ? readNeeded.get() : Set.of();
     List<String> names =
         existing.stream()
-            .filter(name -> !declared.contains(name))
+            .filter(name -> !declared.contains(name) && !needed.contains(name))
             .filter(name -> isOwned.test(name) || declaration.unlimited().contains(section))
             .distinct()
             .sorted()

@@ -86,7 +86,7 @@ final class SchemaPlanner {
     declared.values().stream()
         .filter(Subject::isAbsent)
         .forEach(it -> deletions.add(new Wanted(it.place(), it.name(), OptionalInt.empty())));
-    for (String name : draft.findUndeclared(Section.SCHEMAS, names, declared.keySet())) {
+    for (String name : draft.findUndeclared(Section.SCHEMAS, names, declared.keySet(), Set::of)) {
       String sentence = "The subject %s is not in the file.".formatted(VisibleText.show(name));
       if (draft.prunes(Drift.Kind.SUBJECT, name, sentence)) {
         deletions.add(new Wanted(draft.placeOfPruned(name), name, OptionalInt.empty()));

@@ -61,7 +61,10 @@ final class TopicPlanner {
     topics.forEach(topic -> draft.check(topic.place(), () -> compare(topic, live)));
     List<String> existing =
         Topics.names(admin, false).stream().filter(it -> !Names.isInternalTopic(it)).toList();
-    for (String name : draft.findUndeclared(Section.TOPICS, existing, Set.copyOf(names))) {
+    List<String> undeclared =
+        draft.findUndeclared(
+            Section.TOPICS, existing, Set.copyOf(names), () -> AuditTopics.find(draft));
+    for (String name : undeclared) {
       if (draft.prunes(
           Drift.Kind.TOPIC, name, "The topic %s is not in the file.".formatted(name))) {
         Value place = draft.placeOfPruned(name);

@@ -12,6 +12,7 @@ import io.barnabas.admin.declared.Value;
 import io.barnabas.admin.security.ProtectedUsers;
 import io.barnabas.admin.security.Tokens;
 import io.barnabas.admin.security.Users;
+import io.barnabas.security.credentials.UserRole;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -155,7 +156,7 @@ final class UserPlanner {
     List<String> existing =
         Stream.concat(usersByKey.keySet().stream(), acls.stream().map(AclPlanner::nameOf)).toList();
     Set<String> declared = users.stream().map(User::name).collect(Collectors.toSet());
-    for (String key : draft.findUndeclared(Section.USERS, existing, declared)) {
+    for (String key : draft.findUndeclared(Section.USERS, existing, declared, this::nodesUsers)) {
       String name = usersByKey.get(key);
       String sentence = "The user %s is not in the file.".formatted(VisibleText.show(key));
       if (name != null && draft.prunes(Drift.Kind.USER, name, sentence)) {
@@ -163,6 +164,19 @@ final class UserPlanner {
       }
     }
     absent.forEach((name, place) -> draft.check(place, () -> planDeletion(name, absent.keySet())));
+  }
+
+  /** The users as which nodes authenticate, by their keys in a file. */
+  private Set<String> nodesUsers() {
+    try {
+      return protectedUsers().roles().entrySet().stream()
+          .filter(each -> each.getValue().contains(UserRole.NODE))
+          .map(each -> Names.ofUser(each.getKey()))
+          .collect(Collectors.toSet());
+    } catch (AdminException e) {
+      draft.cannotTellDrift(ErrorMessages.of(e));
+      return Set.of();
+    }
   }
 
   private void planDeletion(String name, Set<String> allDeleted) {

@@ -127,6 +127,27 @@ class SharedClusterTest {
   }
 
   @Test
+  void theAuditTopicIsNoDrift() {
+    ApplyRun.run(
+        9,
+        1,
+        Map.of("barnabas.audit.topic", "ops.audit"),
+        run -> {
+          run.apply("topics: {ops.a: , ops.rogue: }");
+          run.await("the audit", () -> run.nodes().newest().topicByName("ops.audit").isPresent());
+          var audit = run.nodes().newest().topicByName("ops.audit").orElseThrow().id();
+          String file = "owns: {topics: ops.}\ntopics: {ops.a: }";
+          assertThat(run.withPlan(file, Plan::drift))
+              .extracting(Drift::name)
+              .containsExactly("ops.rogue");
+          run.prune(file, true);
+          assertThat(run.nodes().newest().topicIds())
+              .containsEntry("ops.audit", audit)
+              .doesNotContainKey("ops.rogue");
+        });
+  }
+
+  @Test
   void pruningNeverRemovesAnAclOnWhichNodesMayDepend() {
     ApplyRun.run(
         6,
