@@ -28,6 +28,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.acl.AclBinding;
@@ -112,6 +113,11 @@ public final class Export {
     if (sections.contains(Section.SCHEMAS)) {
       SchemaExport schemas = new SchemaExport(new Subjects(reports), omissions, batches);
       putUnlessEmpty(document, "schemas", schemas.section(this::isSelected));
+    }
+    if (Stream.of("topics", "users", "quotas", "schemas").noneMatch(document::containsKey)) {
+      omissions.add(
+          "There is nothing to export. 'barnabas apply' refuses the file until you add a topic,"
+              + " user, quota or schema, because it looks like a file that was truncated.");
     }
     if (prefixes.isEmpty() && sections.size() == Section.values().length) {
       omissions.addWhatTheFormatLacks(admin, reports);

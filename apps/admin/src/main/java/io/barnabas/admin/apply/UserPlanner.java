@@ -12,10 +12,12 @@ import io.barnabas.admin.declared.Value;
 import io.barnabas.admin.security.ProtectedUsers;
 import io.barnabas.admin.security.Tokens;
 import io.barnabas.admin.security.Users;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.security.credentials.UserRole;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +65,7 @@ final class UserPlanner {
             Users.list(admin).forEach(user -> mechanismsByUser.put(user.user(), user.mechanisms()));
             planPasswords();
             planDeletions(acls);
+            warnOfEmptyUsers();
           }
         });
   }
@@ -73,6 +76,27 @@ final class UserPlanner {
 
   private static String nameOf(User user) {
     return user.userName().orElseThrow();
+  }
+
+  /** A cluster has no record of a user as such, so a name alone creates nothing. */
+  private void warnOfEmptyUsers() {
+    Set<String> stored = new HashSet<>();
+    mechanismsByUser.keySet().forEach(name -> stored.add(Names.ofUser(name)));
+    draft.declaration().grants().acls().keySet().forEach(acl -> stored.add(AclPlanner.nameOf(acl)));
+    draft.declaration().quotas().stream()
+        .filter(quota -> !quota.limits().isEmpty())
+        .forEach(quota -> Names.userOf(quota.entity()).ifPresent(stored::add));
+    List<String> empty =
+        users.stream()
+            .filter(it -> !it.isAbsent() && it.password().isEmpty() && !stored.contains(it.name()))
+            .map(user -> VisibleText.show(user.name()))
+            .toList();
+    if (!empty.isEmpty()) {
+      draft.warn(
+          ("These users have no password, and the file gives them no ACL or quota, so nothing is"
+                  + " created for them: %s.")
+              .formatted(Amounts.abbreviatedList(empty)));
+    }
   }
 
   private void planPasswords() {

@@ -148,6 +148,33 @@ class SharedClusterTest {
   }
 
   @Test
+  void anExportOrAUserThatCreatesNothingSaysSo() {
+    ApplyRun.run(
+        10,
+        1,
+        run -> {
+          assertThat(run.omissions()).anyMatch(it -> it.contains("nothing to export"));
+          run.apply("users: {old: {password: {env: P}}}");
+          assertThat(run.omissions()).noneMatch(it -> it.contains("nothing to export"));
+          String file =
+              """
+              topics: {t: {readers: reader}}
+              users:
+                alice: {}
+                old:
+                reader:
+                gone: {absent: true}
+                new: {password: {env: P}}
+                limited: {quotas: {producer_byte_rate: 1MiB}}
+              """;
+          assertThat(run.withPlan(file, Plan::warnings))
+              .containsExactly(
+                  "These users have no password, and the file gives them no ACL or quota, so"
+                      + " nothing is created for them: alice.");
+        });
+  }
+
+  @Test
   void pruningNeverRemovesAnAclOnWhichNodesMayDepend() {
     ApplyRun.run(
         6,
